@@ -146,11 +146,10 @@ public final class BackupWriter {
     Set<Integer> known =
         own.stream().flatMap(it -> it.manifest().abandoned().stream()).collect(Collectors.toSet());
     return own.stream()
-        .filter(
-            it ->
-                (known.contains(it.number())
-                        && !header.backups().times().contains(it.manifest().time()))
-                    || header.abandons(it.manifest()))
+        .filter(it ->
+            (known.contains(it.number())
+                    && !header.backups().times().contains(it.manifest().time()))
+                || header.abandons(it.manifest()))
         .map(Backup::number)
         .toList();
   }

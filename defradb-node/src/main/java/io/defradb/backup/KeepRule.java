@@ -50,13 +50,12 @@ public record KeepRule(int count, Duration age, Predicate<BackupKeys> hasOtherPa
       throws IOException {
     Instant now = Collections.min(List.of(clientTime, newest.time())); // either clock may be ahead
     List<Backup> backups =
-        repository.all(
-            damage -> {
-              throw new DefraException(
-                  ErrorCode.CORRUPT,
-                  "the new backup is complete, but no old one is deleted until a damaged file is",
-                  damage);
-            });
+        repository.all(damage -> {
+          throw new DefraException(
+              ErrorCode.CORRUPT,
+              "the new backup is complete, but no old one is deleted until a damaged file is",
+              damage);
+        });
     List<Integer> deleted = new ArrayList<>();
     Set<String> needed = new HashSet<>();
     Set<String> released = new HashSet<>();
@@ -123,20 +122,18 @@ public record KeepRule(int count, Duration age, Predicate<BackupKeys> hasOtherPa
       }
     }
     own.stream()
-        .filter(
-            it ->
-                surplus.contains(it.number())
-                    && it.manifest().keys().areIncluded()
-                    && hasOtherPassphrase.test(it.manifest().keys()))
+        .filter(it ->
+            surplus.contains(it.number())
+                && it.manifest().keys().areIncluded()
+                && hasOtherPassphrase.test(it.manifest().keys()))
         .toList()
-        .forEach(
-            other -> {
-              surplus.remove(other.number());
-              warnings.accept(
-                  "backup "
-                      + other.number()
-                      + " stays, because it has another passphrase. Delete its file when you have made sure that you have kept the new passphrase");
-            });
+        .forEach(other -> {
+          surplus.remove(other.number());
+          warnings.accept(
+              "backup "
+                  + other.number()
+                  + " stays, because it has another passphrase. Delete its file when you have made sure that you have kept the new passphrase");
+        });
     return surplus;
   }
 }

@@ -99,10 +99,9 @@ public final class StoredChunks {
         chunks.add(Map.entry(digest, content));
       }
       chunks.parallelStream()
-          .forEach(
-              it ->
-                  isIntact.put(
-                      it.getKey(), BackupRepository.digest(it.getValue()).equals(it.getKey())));
+          .forEach(it ->
+              isIntact.put(
+                  it.getKey(), BackupRepository.digest(it.getValue()).equals(it.getKey())));
     }
   }
 }

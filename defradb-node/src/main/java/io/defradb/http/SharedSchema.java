@@ -13,18 +13,21 @@ public enum SharedSchema {
   INDEXED_FIELD(
       """
       {"type":"object","required":["Name","Descending"],"properties":{"Name":{"type":"string"},
-       "Descending":{"type":"boolean"}}}"""),
+       "Descending":{"type":"boolean"}}}\
+      """),
   INDEX(
       """
       {"type":"object","required":["Name","ID","Fields","Unique"],"properties":{
        "Name":{"type":"string"},"ID":{"type":"integer","minimum":0,"maximum":4294967295},
        "Fields":{"type":"array","items":{"$ref":"#/components/schemas/indexed_field"}},
-       "Unique":{"type":"boolean"}}}"""),
+       "Unique":{"type":"boolean"}}}\
+      """),
   COLLECTION_FIELD(
       """
       {"type":"object","required":["Name","Kind","RelationName","DefaultValue","Size"],"properties":{
        "Name":{"type":"string"},"Kind":{},"RelationName":{"type":"string","nullable":true},
-       "DefaultValue":{},"Size":{"type":"integer","minimum":0}}}"""),
+       "DefaultValue":{},"Size":{"type":"integer","minimum":0}}}\
+      """),
   COLLECTION(
       """
       {"type":"object","required":["Name","VersionID","CollectionID","Sources","Fields","Indexes",
@@ -44,19 +47,22 @@ public enum SharedSchema {
        "Decimals":{"type":"array","items":{"type":"string"}},
        "LogicalTypes":{"type":"array","items":{"type":"object",
        "properties":{"Name":{"type":"string"},"Type":{"type":"string"}}}},
-       "VectorEmbeddings":{"type":"array","items":{"type":"object"}}}}"""),
+       "VectorEmbeddings":{"type":"array","items":{"type":"object"}}}}\
+      """),
   SCHEMA(
       """
       {"type":"object","required":["Root","VersionID","Name","Fields"],"properties":{
        "Root":{"type":"string"},"VersionID":{"type":"string"},"Name":{"type":"string"},
        "Fields":{"type":"array","items":{"type":"object","required":["Name","Kind","Typ"],
        "properties":{"Name":{"type":"string"},"Kind":{},
-       "Typ":{"type":"integer","minimum":0,"maximum":255}}}}}}"""),
+       "Typ":{"type":"integer","minimum":0,"maximum":255}}}}}}\
+      """),
   COLLECTION_DEFINITION(
       """
       {"type":"object","required":["version","schema"],"properties":{
        "version":{"$ref":"#/components/schemas/collection"},
-       "schema":{"$ref":"#/components/schemas/schema"}}}""");
+       "schema":{"$ref":"#/components/schemas/schema"}}}\
+      """);
 
   private final String text;
 

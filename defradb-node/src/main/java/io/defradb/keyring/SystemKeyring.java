@@ -93,15 +93,14 @@ public final class SystemKeyring implements Keyring {
   public synchronized void set(String name, byte[] key) {
     requireName(name, isPrintable(name) && !name.startsWith("."));
     String password = Base64.getEncoder().encodeToString(key);
-    call(
-        () -> {
-          Optional<String> former = store.read(name);
-          if (former.isPresent() && !former.get().equals(password)) {
-            write(unusedBackupName(name), former.get());
-          }
-          write(name, password);
-          return name;
-        });
+    call(() -> {
+      Optional<String> former = store.read(name);
+      if (former.isPresent() && !former.get().equals(password)) {
+        write(unusedBackupName(name), former.get());
+      }
+      write(name, password);
+      return name;
+    });
     remember(name, true);
   }
 
@@ -125,11 +124,10 @@ public final class SystemKeyring implements Keyring {
   @Override
   public synchronized void delete(String name) {
     requireName(name, isPrintable(name));
-    call(
-        () -> {
-          store.delete(name);
-          return name;
-        });
+    call(() -> {
+      store.delete(name);
+      return name;
+    });
     remember(name, false);
   }
 

@@ -63,9 +63,8 @@ record AccountMetrics(Supplier<@Nullable PeerServices> peers, Supplier<Database>
   /** Returns the counts by their labels. A state without entries has a series with the value 0. */
   static Map<Labels, Long> entries(List<AccountEntry> entries) {
     Map<Labels, Long> counts = new HashMap<>();
-    entries.forEach(
-        it ->
-            counts.merge(labels(it.state(), it.reason(), it.collection()), it.count(), Long::sum));
+    entries.forEach(it ->
+        counts.merge(labels(it.state(), it.reason(), it.collection()), it.count(), Long::sum));
     for (AccountEntry.State state : AccountEntry.State.values()) {
       if (entries.stream().noneMatch(entry -> entry.state() == state)) {
         counts.put(labels(state, "", ""), 0L);

@@ -144,10 +144,9 @@ public final class DefraNode implements AutoCloseable {
     MqttSetup.check(config);
     if (joinToken != null) {
       DisabledFleet.of(config)
-          .ifPresent(
-              disabled -> {
-                throw disabled.error();
-              });
+          .ifPresent(disabled -> {
+            throw disabled.error();
+          });
     }
     CertificateRenewal renewal = obtainCertificate(config.api().tls());
     var stats = new HttpStats();
@@ -157,11 +156,10 @@ public final class DefraNode implements AutoCloseable {
     var threads = new DaemonThreads("start");
     threads.newThread(files).start();
     threads
-        .newThread(
-            () -> {
-              httpServer.run();
-              prepareRequests();
-            })
+        .newThread(() -> {
+          httpServer.run();
+          prepareRequests();
+        })
         .start();
     DefraNode node;
     try {
@@ -567,9 +565,8 @@ public final class DefraNode implements AutoCloseable {
     @Override
     public Optional<PublicIdentity> identity() {
       return Optional.ofNullable(keys.identity())
-          .map(
-              identity ->
-                  new PublicIdentity(identity.privateKey().publicKey().text(), identity.did()));
+          .map(identity ->
+              new PublicIdentity(identity.privateKey().publicKey().text(), identity.did()));
     }
 
     @Override

@@ -114,11 +114,10 @@ final class MqttSetup {
             config,
             file == null ? null : new MqttFile(file),
             fleet == null ? Optional.empty() : fleet.mqtt())
-        .orElseThrow(
-            () ->
-                new DefraException(
-                    ErrorCode.INVALID_ARGUMENT,
-                    "this node has no rules for MQTT: give a file with rules"));
+        .orElseThrow(() ->
+            new DefraException(
+                ErrorCode.INVALID_ARGUMENT,
+                "this node has no rules for MQTT: give a file with rules"));
   }
 
   private static Optional<MqttSource> source(

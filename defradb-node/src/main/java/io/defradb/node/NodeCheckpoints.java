@@ -164,10 +164,9 @@ final class NodeCheckpoints implements CheckpointSource {
         engine.database().read(transaction -> HistoryGap.all(transaction.local())),
         List.of(),
         checkpoint.parts().stream()
-            .map(
-                part ->
-                    new BackupManifest.StoreFile(
-                        part.path().getFileName().toString(), part.size(), part.id(), List.of()))
+            .map(part ->
+                new BackupManifest.StoreFile(
+                    part.path().getFileName().toString(), part.size(), part.id(), List.of()))
             .toList());
   }
 

@@ -113,13 +113,12 @@ record NodeKeys(
     byte[] stored =
         keyring
             .get(name)
-            .orElseThrow(
-                () ->
-                    new DefraException(
-                        ErrorCode.INVALID_CONFIG,
-                        "the keyring lacks the key of the SourceHub account: add it with defradb keyring import",
-                        "Name",
-                        name));
+            .orElseThrow(() ->
+                new DefraException(
+                    ErrorCode.INVALID_CONFIG,
+                    "the keyring lacks the key of the SourceHub account: add it with defradb keyring import",
+                    "Name",
+                    name));
     return read(name, () -> PrivateKey.of(KeyType.SECP256K1, stored));
   }
 

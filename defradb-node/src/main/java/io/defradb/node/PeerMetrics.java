@@ -58,11 +58,10 @@ final class PeerMetrics {
       count(MetricNames.COMMITS_REFUSED, Tags.empty(), peers, PeerServices::refusedCommits, page);
       registerGossip(peers, page);
       registerBitswap(peers, page);
-      REPLICATORS.forEach(
-          (name, value) ->
-              replicators.put(
-                  MultiGauge.builder(name).register(page),
-                  status -> Map.of(peer(status), value.applyAsDouble(status))));
+      REPLICATORS.forEach((name, value) ->
+          replicators.put(
+              MultiGauge.builder(name).register(page),
+              status -> Map.of(peer(status), value.applyAsDouble(status))));
       replicators.put(
           MultiGauge.builder(MetricNames.REPLICATOR_PROBLEMS).register(page),
           PeerMetrics::problems);
@@ -151,14 +150,13 @@ final class PeerMetrics {
     PeerServices services = peers.get();
     if (services != null && !replicators.isEmpty()) {
       List<PeerStatus> statuses = services.replication().status();
-      replicators.forEach(
-          (gauge, rows) ->
-              gauge.register(
-                  statuses.stream()
-                      .flatMap(status -> rows.of(status).entrySet().stream())
-                      .<MultiGauge.Row<?>>map(row -> MultiGauge.Row.of(row.getKey(), row::getValue))
-                      .toList(),
-                  true));
+      replicators.forEach((gauge, rows) ->
+          gauge.register(
+              statuses.stream()
+                  .flatMap(status -> rows.of(status).entrySet().stream())
+                  .<MultiGauge.Row<?>>map(row -> MultiGauge.Row.of(row.getKey(), row::getValue))
+                  .toList(),
+              true));
     }
   }
 

@@ -62,19 +62,17 @@ final class PeerRecovery {
   /** Fetches the heads that the documents had. Throws if the peer is unavailable. */
   void fetchLost() {
     for (CollectionVersion collection : recovery.collections()) {
-      recovery.forEachPage(
-          page ->
-              fetch(
-                  collection,
-                  page.stream()
-                      .filter(lost -> lost.collectionId().equals(collection.collectionId()))
-                      .map(
-                          lost ->
-                              new DocumentHeads(
-                                  lost.docId(),
-                                  lost.heads().stream().map(Cid::toString).toList(),
-                                  List.of()))
-                      .toList()));
+      recovery.forEachPage(page ->
+          fetch(
+              collection,
+              page.stream()
+                  .filter(lost -> lost.collectionId().equals(collection.collectionId()))
+                  .map(lost ->
+                      new DocumentHeads(
+                          lost.docId(),
+                          lost.heads().stream().map(Cid::toString).toList(),
+                          List.of()))
+                  .toList()));
     }
   }
 

@@ -115,9 +115,8 @@ public final class RestoredStore implements AutoCloseable {
       DocumentReader documents = transaction.documents(Principal.NODE);
       transaction.catalog().active().stream()
           .filter(collection -> !collection.isView())
-          .forEach(
-              collection ->
-                  counts.put(collection.name(), documents.countStored(collection, false)));
+          .forEach(collection ->
+              counts.put(collection.name(), documents.countStored(collection, false)));
     }
     return counts;
   }
@@ -175,12 +174,11 @@ public final class RestoredStore implements AutoCloseable {
           .filter(position -> position.time().isAfter(time))
           .map(position -> position.partition().sink())
           .distinct()
-          .forEach(
-              sink ->
-                  differences.add(
-                      "the sink "
-                          + sink
-                          + " keeps its later position, and does not send the undone records again unless you reset its offsets"));
+          .forEach(sink ->
+              differences.add(
+                  "the sink "
+                      + sink
+                      + " keeps its later position, and does not send the undone records again unless you reset its offsets"));
       transaction.commit();
     }
     Rollback.Result result = Rollback.run(stopped.database(), point, isInexactAccepted);
@@ -205,12 +203,11 @@ public final class RestoredStore implements AutoCloseable {
       var fleet = new FleetStore(database());
       if (!fleet.isMember()) {
         RestoredPolicies.removeChanged(database(), later)
-            .forEach(
-                name ->
-                    ended.add(
-                        "removed, because it was changed or dropped later: the retention policy of "
-                            + name
-                            + ". Set it again if it is needed"));
+            .forEach(name ->
+                ended.add(
+                    "removed, because it was changed or dropped later: the retention policy of "
+                        + name
+                        + ". Set it again if it is needed"));
         RestoredReplicators.restrict(database(), later).forEach(it -> ended.add("removed: " + it));
         int subscriptions = RestoredSubscriptions.restrict(database(), later);
         if (subscriptions > 0) {
@@ -265,24 +262,21 @@ public final class RestoredStore implements AutoCloseable {
     try (Transaction own = database().begin(true);
         Transaction others = other.database().begin(true)) {
       return own.catalog().active().stream()
-          .filter(
-              collection ->
-                  others
-                      .catalog()
-                      .activeByName(collection.name())
-                      .map(CollectionVersion::policy)
-                      .filter(
-                          policy ->
-                              !policy.hasResourceOf(collection.policy())
-                                  || !collection
-                                      .fieldPolicies()
-                                      .entrySet()
-                                      .containsAll(
-                                          policy.fields().entrySet().stream()
-                                              .filter(
-                                                  it -> collection.field(it.getKey()).isPresent())
-                                              .toList()))
-                      .isPresent())
+          .filter(collection ->
+              others
+                  .catalog()
+                  .activeByName(collection.name())
+                  .map(CollectionVersion::policy)
+                  .filter(policy ->
+                      !policy.hasResourceOf(collection.policy())
+                          || !collection
+                              .fieldPolicies()
+                              .entrySet()
+                              .containsAll(
+                                  policy.fields().entrySet().stream()
+                                      .filter(it -> collection.field(it.getKey()).isPresent())
+                                      .toList()))
+                  .isPresent())
           .map(CollectionVersion::name)
           .toList();
     }
@@ -300,12 +294,11 @@ public final class RestoredStore implements AutoCloseable {
     try (Transaction transaction = database().begin(true)) {
       NodeAccess node = transaction.nodeAccess();
       return Optional.ofNullable(node.owner())
-          .map(
-              did ->
-                  new Owner(
-                      did,
-                      Objects.requireNonNull(node.ownerSince()),
-                      node.status() == NodeAccess.Status.ENABLED));
+          .map(did ->
+              new Owner(
+                  did,
+                  Objects.requireNonNull(node.ownerSince()),
+                  node.status() == NodeAccess.Status.ENABLED));
     }
   }
 

@@ -62,16 +62,15 @@ final class SettingsCopy {
       root.getValue().removeIf(entry -> !isNamed(entry, SECTION));
       removeSecrets(root, Collections.newSetFromMap(new IdentityHashMap<>()));
       effective(config)
-          .forEach(
-              (key, value) ->
-                  root.getValue()
-                      .add(
-                          new NodeTuple(
-                              yaml.represent(key),
-                              yaml.represent(
-                                  value instanceof Path path
-                                      ? relative(config.rootDirectory(), path)
-                                      : value))));
+          .forEach((key, value) ->
+              root.getValue()
+                  .add(
+                      new NodeTuple(
+                          yaml.represent(key),
+                          yaml.represent(
+                              value instanceof Path path
+                                  ? relative(config.rootDirectory(), path)
+                                  : value))));
       var text = new StringWriter();
       yaml.serialize(root, text);
       return text.toString();

@@ -148,12 +148,11 @@ public final class StoreRepair {
     store.damagedCopy().ifPresent(this::noteOldFiles); // of a repair that was interrupted
     Set<Finding.Kind> kinds = new HashSet<>();
     store.verify(
-        observing(
-            finding -> {
-              if (kinds.add(finding.kind())) {
-                notes.accept("Found: " + finding);
-              }
-            }),
+        observing(finding -> {
+          if (kinds.add(finding.kind())) {
+            notes.accept("Found: " + finding);
+          }
+        }),
         0);
     if (kinds.isEmpty() && !options.isForced) {
       return isChanged ? Result.REPAIRED : Result.INTACT;
@@ -170,11 +169,10 @@ public final class StoreRepair {
     recover();
     long[] left = {0};
     store.verify(
-        observing(
-            finding -> {
-              left[0]++;
-              report(finding);
-            }),
+        observing(finding -> {
+          left[0]++;
+          report(finding);
+        }),
         0);
     if (hasLoss) {
       old.ifPresent(this::noteOldFiles);
@@ -252,13 +250,12 @@ public final class StoreRepair {
         }
       }
       boolean isGivenUp = options.isLossAccepted && wereReached;
-      recovery.forEachPage(
-          page -> {
-            if (isGivenUp) {
-              database.inspect(true, view -> page.forEach(lost -> report(lost.toFinding(view))));
-              recovery.remove(page);
-            }
-          });
+      recovery.forEachPage(page -> {
+        if (isGivenUp) {
+          database.inspect(true, view -> page.forEach(lost -> report(lost.toFinding(view))));
+          recovery.remove(page);
+        }
+      });
     }
   }
 

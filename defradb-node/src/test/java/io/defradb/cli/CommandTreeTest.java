@@ -168,11 +168,10 @@ class CommandTreeTest {
   void givenAShell_whenItsScriptIsMade_thenItKnowsEveryCommandAndFlag(String shell) {
     Ran ran = run(List.of("completion", shell));
     assertThat(ran.exit()).isZero();
-    TREE.forEach(
-        (path, entry) -> {
-          assertThat(ran.out()).contains(path);
-          entry.flags().forEach(flag -> assertThat(ran.out()).contains("--" + flag.name()));
-        });
+    TREE.forEach((path, entry) -> {
+      assertThat(ran.out()).contains(path);
+      entry.flags().forEach(flag -> assertThat(ran.out()).contains("--" + flag.name()));
+    });
     assertThat(run(List.of("completion", shell, "--no-descriptions")).out()).isEqualTo(ran.out());
   }
 

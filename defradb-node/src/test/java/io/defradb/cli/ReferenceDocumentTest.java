@@ -57,18 +57,17 @@ class ReferenceDocumentTest {
     var text = new StringBuilder("| flag | takes | default | meaning |\n|---|---|---|---|\n");
     flags.stream()
         .sorted(Comparator.comparing(Flag::name))
-        .forEach(
-            flag ->
-                text.append("| `--")
-                    .append(flag.name())
-                    .append(flag.letter() == null ? "`" : "`, `-" + flag.letter() + "`")
-                    .append(" | ")
-                    .append(flag.kind().name().toLowerCase(Locale.ROOT))
-                    .append(" | ")
-                    .append(code(flag.initial().replace("\"", "")))
-                    .append(" | ")
-                    .append(escaped(flag.summary()))
-                    .append(" |\n"));
+        .forEach(flag ->
+            text.append("| `--")
+                .append(flag.name())
+                .append(flag.letter() == null ? "`" : "`, `-" + flag.letter() + "`")
+                .append(" | ")
+                .append(flag.kind().name().toLowerCase(Locale.ROOT))
+                .append(" | ")
+                .append(code(flag.initial().replace("\"", "")))
+                .append(" | ")
+                .append(escaped(flag.summary()))
+                .append(" |\n"));
     return text.toString();
   }
 

@@ -38,12 +38,11 @@ final class SdlTarget implements FuzzTarget {
     try {
       collections
           .make(new SdlReader().read(text), List.of())
-          .forEach(
-              made -> {
-                if (made.name().isEmpty() || made.versionId().isEmpty()) {
-                  throw new AssertionError("a collection without name or ID");
-                }
-              });
+          .forEach(made -> {
+            if (made.name().isEmpty() || made.versionId().isEmpty()) {
+              throw new AssertionError("a collection without name or ID");
+            }
+          });
       return true;
     } catch (DefraException refused) {
       return false;

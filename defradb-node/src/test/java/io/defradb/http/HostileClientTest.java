@@ -115,11 +115,10 @@ class HostileClientTest {
       client.send("POST /api/v0/echo HTTP/1.1\r\nHost: x\r\nContent-Length: 40000\r\n\r\n");
       long start = System.nanoTime();
       await()
-          .until(
-              () -> {
-                client.send("z".repeat(100));
-                return System.nanoTime() - start > SENDING.toNanos();
-              });
+          .until(() -> {
+            client.send("z".repeat(100));
+            return System.nanoTime() - start > SENDING.toNanos();
+          });
       assertThat(server.stats.connections()).isEqualTo(1);
       return client.read().status();
     }

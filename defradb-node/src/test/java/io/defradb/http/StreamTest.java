@@ -94,12 +94,11 @@ class StreamTest {
       long[] seen = {-1};
       await()
           .pollInterval(Duration.ofMillis(300))
-          .until(
-              () -> {
-                long before = seen[0];
-                seen[0] = items.pulled.get();
-                return before == seen[0] && before > 0;
-              });
+          .until(() -> {
+            long before = seen[0];
+            seen[0] = items.pulled.get();
+            return before == seen[0] && before > 0;
+          });
       assertThat(seen[0] * ITEM_BYTES).isLessThan(32L * 1024 * 1024);
       client.readHead();
       for (int i = 0; i < 20_000; i++) {

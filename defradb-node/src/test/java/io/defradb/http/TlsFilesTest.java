@@ -171,13 +171,12 @@ class TlsFilesTest {
     }
     assertThatThrownBy(() -> server(chain, chain)).hasMessageContaining("there is no private key");
     assertThatThrownBy(() -> server(other, other)).hasMessageContaining("there is no certificate");
-    assertThatThrownBy(
-            () ->
-                server(
-                    chain,
-                    file(
-                        "broken.key",
-                        "-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n")))
+    assertThatThrownBy(() ->
+            server(
+                chain,
+                file(
+                    "broken.key",
+                    "-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n")))
         .hasMessageContaining("cannot use the TLS certificate and key. ");
   }
 

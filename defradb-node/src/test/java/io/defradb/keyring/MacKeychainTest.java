@@ -58,9 +58,9 @@ class MacKeychainTest {
     Keyring keyring =
         keyring(
             """
-        entry='keychain: "login"\\nattributes:\\n    "acct"<blob>="%s"\\n    "svce"<blob>="%s"\\n'
-        printf "$entry" peer-key defradb mail defradb2
-        """);
+            entry='keychain: "login"\\nattributes:\\n    "acct"<blob>="%s"\\n    "svce"<blob>="%s"\\n'
+            printf "$entry" peer-key defradb mail defradb2
+            """);
     assertThat(keyring.names()).containsExactly("peer-key");
   }
 }

@@ -113,10 +113,9 @@ class SecretServiceTest {
             "no D-Bus session",
             Map.of("XDG_RUNTIME_DIR", folder.resolve("gone").toString()),
             "is unavailable")
-        .forEach(
-            (environment, cause) ->
-                assertThatThrownBy(keyring(environment, Duration.ofMinutes(1))::names)
-                    .hasMessageContainingAll("there is no Secret Service", cause));
+        .forEach((environment, cause) ->
+            assertThatThrownBy(keyring(environment, Duration.ofMinutes(1))::names)
+                .hasMessageContainingAll("there is no Secret Service", cause));
   }
 
   @Test

@@ -45,14 +45,13 @@ class CompleteBackupTest {
       var acknowledged = new AtomicInteger();
       var isStopped = new AtomicBoolean();
       var writer =
-          new FutureTask<Void>(
-              () -> {
-                while (!isStopped.get()) {
-                  source.addItems(acknowledged.get() + 1, acknowledged.get() + 3);
-                  acknowledged.addAndGet(3);
-                }
-                return null;
-              });
+          new FutureTask<Void>(() -> {
+            while (!isStopped.get()) {
+              source.addItems(acknowledged.get() + 1, acknowledged.get() + 3);
+              acknowledged.addAndGet(3);
+            }
+            return null;
+          });
       new Thread(writer).start();
       await().atMost(Duration.ofMinutes(1)).until(() -> acknowledged.get() > 0);
       int atLeast = acknowledged.get();
@@ -273,14 +272,8 @@ class CompleteBackupTest {
       source.cli.run("backup create target --rootdir node --include-keys").ok();
       await()
           .atMost(Duration.ofMinutes(2))
-          .until(
-              () ->
-                  !source
-                      .cli
-                      .run("client encryption status")
-                      .json()
-                      .get("oldKeyNeeded")
-                      .asBoolean());
+          .until(() ->
+              !source.cli.run("client encryption status").json().get("oldKeyNeeded").asBoolean());
       source.cli.run("client encryption rotate --no-wait").ok();
       source.copyKeys("before");
       source.copyKeys("during");

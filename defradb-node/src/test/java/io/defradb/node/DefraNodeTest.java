@@ -191,17 +191,15 @@ class DefraNodeTest {
   @Test
   void givenNoOrAnotherSecret_whenStarted_thenItSaysSo() throws Exception {
     Path keys = root.resolve("keys");
-    assertThatThrownBy(
-            () ->
-                DefraNode.start(
-                    TestNodes.config(root, false, new NodeConfig.KeyringFolder(keys, ""), 0)))
+    assertThatThrownBy(() ->
+            DefraNode.start(
+                TestNodes.config(root, false, new NodeConfig.KeyringFolder(keys, ""), 0)))
         .hasMessage("missing keyring secret");
     assertThat(root).isEmptyDirectory();
     DefraNode.start(TestNodes.onDisk(root)).close();
-    assertThatThrownBy(
-            () ->
-                DefraNode.start(
-                    TestNodes.config(root, false, new NodeConfig.KeyringFolder(keys, "x"), 0)))
+    assertThatThrownBy(() ->
+            DefraNode.start(
+                TestNodes.config(root, false, new NodeConfig.KeyringFolder(keys, "x"), 0)))
         .hasMessageStartingWith("jwe.Decrypt: failed to decrypt");
     assertThatThrownBy(() -> DefraNode.start(TestNodes.config(root, false, null, 0)))
         .hasMessageContaining("Encryption key mismatch");

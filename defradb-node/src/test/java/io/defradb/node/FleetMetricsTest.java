@@ -39,11 +39,10 @@ class FleetMetricsTest {
     registry
         .getPrometheusRegistry()
         .register(
-            new FleetMetrics(
-                () -> {
-                  statusCalls++;
-                  return Optional.of(new FleetStatus("farm", "id", "hub", 4, true, members, 9));
-                }));
+            new FleetMetrics(() -> {
+              statusCalls++;
+              return Optional.of(new FleetStatus("farm", "id", "hub", 4, true, members, 9));
+            }));
     return registry.scrape().lines().filter(line -> !line.startsWith("#")).toList();
   }
 

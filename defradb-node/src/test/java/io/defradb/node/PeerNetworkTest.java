@@ -80,10 +80,8 @@ class PeerNetworkTest {
 
       await()
           .atMost(PATIENCE)
-          .untilAsserted(
-              () ->
-                  assertThat(connection.protocols())
-                      .containsExactlyInAnyOrderElementsOf(announced));
+          .untilAsserted(() ->
+              assertThat(connection.protocols()).containsExactlyInAnyOrderElementsOf(announced));
       assertThat(ProtocolRows.described(node.peers().links().protocols().protocols()))
           .isEqualTo(ProtocolRows.tested());
     }
@@ -128,12 +126,11 @@ class PeerNetworkTest {
         PeerId id = info(node).id();
         await()
             .atMost(PATIENCE)
-            .until(
-                () ->
-                    peer.host().connections().stream()
-                        .filter(connection -> connection.remotePeer().equals(id))
-                        .filter(open -> open.remoteAddress().has(AddressProtocol.QUIC_V1))
-                        .anyMatch(open -> open.protocols().contains("/defra/0.0.1")));
+            .until(() ->
+                peer.host().connections().stream()
+                    .filter(connection -> connection.remotePeer().equals(id))
+                    .filter(open -> open.remoteAddress().has(AddressProtocol.QUIC_V1))
+                    .anyMatch(open -> open.protocols().contains("/defra/0.0.1")));
       }
     }
   }
@@ -157,10 +154,9 @@ class PeerNetworkTest {
       try (DefraNode node = DefraNode.start(TestNodes.networked(root, List.of(address)))) {
         PeerId id = info(node).id();
         await()
-            .until(
-                () ->
-                    peer.host().connections().stream()
-                        .anyMatch(connection -> connection.remotePeer().equals(id)));
+            .until(() ->
+                peer.host().connections().stream()
+                    .anyMatch(connection -> connection.remotePeer().equals(id)));
       }
       await().until(() -> peer.host().connections().isEmpty());
     }
@@ -190,11 +186,10 @@ class PeerNetworkTest {
         PeerId id = info(node).id();
         await()
             .atMost(PATIENCE)
-            .until(
-                () ->
-                    peer.host().connections().stream()
-                        .filter(connection -> connection.remotePeer().equals(id))
-                        .anyMatch(connection -> connection.protocols().contains("/defra/0.0.1")));
+            .until(() ->
+                peer.host().connections().stream()
+                    .filter(connection -> connection.remotePeer().equals(id))
+                    .anyMatch(connection -> connection.protocols().contains("/defra/0.0.1")));
         assertThat(peer.host().connections())
             .flatExtracting(Connection::protocols)
             .contains("/ipfs/bitswap/1.2.0")
@@ -226,10 +221,9 @@ class PeerNetworkTest {
       PeerId id = info(node).id();
       await()
           .atMost(PATIENCE)
-          .until(
-              () ->
-                  second.host().connections().stream()
-                      .anyMatch(connection -> connection.remotePeer().equals(id)));
+          .until(() ->
+              second.host().connections().stream()
+                  .anyMatch(connection -> connection.remotePeer().equals(id)));
     } finally {
       peer.close();
     }

@@ -299,11 +299,10 @@ class RepairCommandsTest {
       Library.ok(node, "PUT", "/retention/Book", "{'keepHistory':'1'," + keepers);
       await()
           .atMost(Duration.ofMinutes(2))
-          .untilAsserted(
-              () ->
-                  assertThat(Library.ok(node, "GET", "/retention", ""))
-                      .contains("\"evictedDocuments\":2")
-                      .containsPattern("\"cutCommits\":[1-9]"));
+          .untilAsserted(() ->
+              assertThat(Library.ok(node, "GET", "/retention", ""))
+                  .contains("\"evictedDocuments\":2")
+                  .containsPattern("\"cutCommits\":[1-9]"));
       assertThat(Library.ok(node, "POST", "/storage/verify", "")).endsWith(Findings.NONE);
     }
 

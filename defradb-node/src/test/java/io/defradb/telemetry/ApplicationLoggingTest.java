@@ -63,11 +63,10 @@ class ApplicationLoggingTest {
 
     assertThat(events.list)
         .hasSize(2)
-        .allSatisfy(
-            event -> {
-              assertThat(event).hasToString("[ERROR] Write 1 failed");
-              assertThat(event.getThrowableProxy().getMessage()).isEqualTo("disk");
-              assertThat(event.getCallerData()[0].getClassName()).isEqualTo(getClass().getName());
-            });
+        .allSatisfy(event -> {
+          assertThat(event).hasToString("[ERROR] Write 1 failed");
+          assertThat(event.getThrowableProxy().getMessage()).isEqualTo("disk");
+          assertThat(event.getCallerData()[0].getClassName()).isEqualTo(getClass().getName());
+        });
   }
 }

@@ -35,11 +35,10 @@ public final class Examples {
     Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
     var command =
         new CommandLine(new Examples())
-            .setExecutionExceptionHandler(
-                (failure, line, result) -> {
-                  line.getErr().println("Error: " + failure.getMessage());
-                  return 1;
-                });
+            .setExecutionExceptionHandler((failure, line, result) -> {
+              line.getErr().println("Error: " + failure.getMessage());
+              return 1;
+            });
     System.exit(command.execute(arguments));
   }
 }

@@ -296,14 +296,13 @@ class AccidentsTest {
   private Set<String> documents() {
     awaitSweeps();
     pipe.table("out")
-        .forEach(
-            (docId, row) -> {
-              if (row == null) {
-                live.remove(docId);
-              } else {
-                live.add(docId);
-              }
-            });
+        .forEach((docId, row) -> {
+          if (row == null) {
+            live.remove(docId);
+          } else {
+            live.add(docId);
+          }
+        });
     return live;
   }
 }

@@ -54,11 +54,8 @@ public final class DefraIcebergSinkConnector extends SinkConnector {
         values.stream()
             .filter(value -> message.startsWith(value.name() + ":"))
             .findFirst()
-            .or(
-                () ->
-                    values.stream()
-                        .filter(value -> value.name().equals("iceberg.tables"))
-                        .findFirst())
+            .or(() ->
+                values.stream().filter(value -> value.name().equals("iceberg.tables")).findFirst())
             .orElseThrow()
             .addErrorMessage(message);
       }

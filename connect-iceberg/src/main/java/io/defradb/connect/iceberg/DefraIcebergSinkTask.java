@@ -19,12 +19,11 @@ import org.slf4j.LoggerFactory;
 /** Connects Kafka Connect's calls to a {@link StartedTask}. */
 public final class DefraIcebergSinkTask extends SinkTask {
   private final ExecutorService thread =
-      Executors.newSingleThreadExecutor(
-          work -> {
-            var made = new Thread(work, "defradb-iceberg-maintenance");
-            made.setDaemon(true);
-            return made;
-          });
+      Executors.newSingleThreadExecutor(work -> {
+        var made = new Thread(work, "defradb-iceberg-maintenance");
+        made.setDaemon(true);
+        return made;
+      });
   private final Executor maintaining;
   private @Nullable StartedTask task;
 

@@ -249,33 +249,31 @@ final class StartedTask {
   private void place() {
     unplaced.stream()
         .collect(Collectors.groupingBy(TopicPartition::topic))
-        .forEach(
-            (topic, partitions) -> {
-              run(
-                  topic,
-                  sink -> {
-                    Map<TopicPartition, Long> offsets = sink.open(partitions);
-                    context.offset(offsets);
-                    unplaced.removeAll(offsets.keySet());
-                  });
-              if (failed.contains(topic)) {
-                unplaced.removeAll(partitions);
-              }
-            });
+        .forEach((topic, partitions) -> {
+          run(
+              topic,
+              sink -> {
+                Map<TopicPartition, Long> offsets = sink.open(partitions);
+                context.offset(offsets);
+                unplaced.removeAll(offsets.keySet());
+              });
+          if (failed.contains(topic)) {
+            unplaced.removeAll(partitions);
+          }
+        });
   }
 
   /** Returns the offsets that the tables have. The consumer group only shows them as its lag. */
   Map<TopicPartition, OffsetAndMetadata> committed(
       Map<TopicPartition, OffsetAndMetadata> consumed) {
     Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
-    consumed.forEach(
-        (partition, limit) -> {
-          TopicSink sink = topics.get(partition.topic());
-          Long stored = sink == null ? null : sink.committed().get(partition.partition());
-          if (stored != null) {
-            offsets.put(partition, new OffsetAndMetadata(Math.min(stored, limit.offset())));
-          }
-        });
+    consumed.forEach((partition, limit) -> {
+      TopicSink sink = topics.get(partition.topic());
+      Long stored = sink == null ? null : sink.committed().get(partition.partition());
+      if (stored != null) {
+        offsets.put(partition, new OffsetAndMetadata(Math.min(stored, limit.offset())));
+      }
+    });
     return offsets;
   }
 
@@ -285,19 +283,18 @@ final class StartedTask {
     waiting.removeIf(record -> partitions.contains(partitionOf(record)));
     partitions.stream()
         .collect(Collectors.groupingBy(TopicPartition::topic))
-        .forEach(
-            (topic, closed) -> {
-              TopicSink sink = topics.get(topic);
-              if (sink != null) {
-                sink.close(closed);
-                if (sink.committed().isEmpty()
-                    && unplaced.stream().noneMatch(it -> it.topic().equals(topic))) {
-                  sink.stop();
-                  topics.remove(topic);
-                  deletedTopics.suspect(topic);
-                }
-              }
-            });
+        .forEach((topic, closed) -> {
+          TopicSink sink = topics.get(topic);
+          if (sink != null) {
+            sink.close(closed);
+            if (sink.committed().isEmpty()
+                && unplaced.stream().noneMatch(it -> it.topic().equals(topic))) {
+              sink.stop();
+              topics.remove(topic);
+              deletedTopics.suspect(topic);
+            }
+          }
+        });
     showBuffer();
   }
 

@@ -84,20 +84,19 @@ final class TopicSink {
   /** Begins partitions, and returns their first offsets; empty if the table is unavailable. */
   Map<TopicPartition, Long> open(List<TopicPartition> partitions) {
     Map<TopicPartition, Long> starts = new HashMap<>();
-    writes.attempt(
-        () -> {
-          CurrentStateTable.Progress stored = losses.resume();
-          for (TopicPartition partition : partitions) {
-            long start = stored.offsets().getOrDefault(partition.partition(), 0L);
-            batch.open(partition.partition(), start);
-            batch.markRead(partition.partition(), losses.readMillis(stored, partition.partition()));
-            starts.put(partition, start);
-            if (start > 0) {
-              resumed.add(partition.partition());
-            }
-          }
-          return true;
-        });
+    writes.attempt(() -> {
+      CurrentStateTable.Progress stored = losses.resume();
+      for (TopicPartition partition : partitions) {
+        long start = stored.offsets().getOrDefault(partition.partition(), 0L);
+        batch.open(partition.partition(), start);
+        batch.markRead(partition.partition(), losses.readMillis(stored, partition.partition()));
+        starts.put(partition, start);
+        if (start > 0) {
+          resumed.add(partition.partition());
+        }
+      }
+      return true;
+    });
     return starts;
   }
 
@@ -150,11 +149,10 @@ final class TopicSink {
 
   private boolean prepareFor(Change change) {
     return table.isPreparedFor(change)
-        || writes.attempt(
-            () -> {
-              table.prepareFor(change);
-              return true;
-            });
+        || writes.attempt(() -> {
+          table.prepareFor(change);
+          return true;
+        });
   }
 
   private void noteChange() {

@@ -194,13 +194,8 @@ class ColumnsTest extends LakeFixture {
     lake.write(topic);
 
     assertThat(lake.rows(TestLake.USERS))
-        .map(
-            row ->
-                row.getField("Name")
-                    + " "
-                    + row.getField("___name")
-                    + " "
-                    + row.getField("_____seq"))
+        .map(row ->
+            row.getField("Name") + " " + row.getField("___name") + " " + row.getField("_____seq"))
         .containsExactly("A a mine", "null b null");
   }
 

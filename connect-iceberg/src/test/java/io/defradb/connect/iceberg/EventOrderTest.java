@@ -71,7 +71,8 @@ class EventOrderTest extends LakeFixture {
     String released =
         """
         {"topic":"shop.User","offsets":{"1":3},"feed":"first","feedMillis":3,"pastFeeds":[],\
-        "epoch":0,"erased":null,"purged":0}""";
+        "epoch":0,"erased":null,"purged":0}\
+        """;
     lake.table().newAppend().set("defradb.position", released).commit();
 
     for (Object repeated : List.of(first, second)) {

@@ -304,10 +304,9 @@ class LostRecordsTest extends LakeFixture {
   private void deliver(TopicSink sink) {
     sink.beginDelivery();
     sink.committed()
-        .forEach(
-            (partition, next) ->
-                records(partition, next)
-                    .forEach(record -> assertThat(sink.take(record, false)).isTrue()));
+        .forEach((partition, next) ->
+            records(partition, next)
+                .forEach(record -> assertThat(sink.take(record, false)).isTrue()));
     sink.commit(() -> true);
   }
 

@@ -63,17 +63,16 @@ final class TestTask implements SinkTaskContext {
     positions.putAll(seeks);
     seeks.clear();
     List<SinkRecord> delivery = new ArrayList<>();
-    positions.replaceAll(
-        (partition, position) -> {
-          if (paused.contains(partition)) {
-            return position;
-          }
-          List<SinkRecord> records = assigned.get(partition);
-          int from = position > records.size() ? 0 : position.intValue();
-          int to = (int) Math.min(records.size(), (long) from + count);
-          delivery.addAll(records.subList(from, to));
-          return (long) to;
-        });
+    positions.replaceAll((partition, position) -> {
+      if (paused.contains(partition)) {
+        return position;
+      }
+      List<SinkRecord> records = assigned.get(partition);
+      int from = position > records.size() ? 0 : position.intValue();
+      int to = (int) Math.min(records.size(), (long) from + count);
+      delivery.addAll(records.subList(from, to));
+      return (long) to;
+    });
     task.put(delivery);
     return !isPaused();
   }

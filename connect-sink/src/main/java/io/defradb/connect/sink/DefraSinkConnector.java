@@ -113,15 +113,12 @@ public final class DefraSinkConnector extends SinkConnector {
   @Override
   public boolean alterOffsets(
       Map<String, String> settings, Map<TopicPartition, @Nullable Long> offsets) {
-    offsets.forEach(
-        (partition, offset) -> {
-          if (offset != null && !SinkConfigCheck.isRead(settings, partition.topic())) {
-            throw new ConnectException(
-                "The offset of "
-                    + partition
-                    + " is rejected: this connector does not read its topic");
-          }
-        });
+    offsets.forEach((partition, offset) -> {
+      if (offset != null && !SinkConfigCheck.isRead(settings, partition.topic())) {
+        throw new ConnectException(
+            "The offset of " + partition + " is rejected: this connector does not read its topic");
+      }
+    });
     SinkSettings checked = SinkSettings.of(settings);
     List<IngestClient> routes =
         new HubGroup(checked.node())

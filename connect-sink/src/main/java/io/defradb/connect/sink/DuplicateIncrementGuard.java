@@ -49,11 +49,10 @@ final class DuplicateIncrementGuard {
     if (!isCounting || opened.values().stream().allMatch(KnownPosition::isStored)) {
       return;
     }
-    query(
-        () -> {
-          route.positionsBySink().forEach((sink, stored) -> add(sink, stored, opened));
-          return true;
-        });
+    query(() -> {
+      route.positionsBySink().forEach((sink, stored) -> add(sink, stored, opened));
+      return true;
+    });
   }
 
   private void add(

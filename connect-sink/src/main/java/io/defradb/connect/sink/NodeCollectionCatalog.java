@@ -92,10 +92,9 @@ final class NodeCollectionCatalog implements CollectionCatalog {
       return shape;
     }
     DefraException refusal =
-        refused.orElseThrow(
-            () ->
-                new ConnectException(
-                    "The node has no collection " + schema.name() + " after it was created"));
+        refused.orElseThrow(() ->
+            new ConnectException(
+                "The node has no collection " + schema.name() + " after it was created"));
     if (isInvalid(refusal)) { // usually because of an invalid name
       throw new UnmappableRecordException(
           "the node rejects the collection", Map.of("Collection", schema.name()), refusal);
@@ -121,24 +120,22 @@ final class NodeCollectionCatalog implements CollectionCatalog {
   private static String sdl(CollectionSchema schema, Map<String, FieldKind> fields) {
     var sdl = new StringBuilder("type ").append(schema.name());
     new TreeMap<>(schema.logicalTypes())
-        .forEach(
-            (field, type) ->
-                sdl.append(" @logical(field: \"%s\", type: \"%s\")".formatted(field, type)));
+        .forEach((field, type) ->
+            sdl.append(" @logical(field: \"%s\", type: \"%s\")".formatted(field, type)));
     if (fields.isEmpty()) {
       return sdl.toString();
     }
     sdl.append(" {");
     new TreeMap<>(fields)
-        .forEach(
-            (field, kind) -> {
-              sdl.append(' ').append(field).append(": ").append(kind.sdl());
-              if (schema.decimals().contains(field)) {
-                sdl.append(" @decimal");
-              }
-              if (schema.counters().contains(field)) {
-                sdl.append(" @crdt(type: ").append(CrdtType.PN_COUNTER.sdl()).append(')');
-              }
-            });
+        .forEach((field, kind) -> {
+          sdl.append(' ').append(field).append(": ").append(kind.sdl());
+          if (schema.decimals().contains(field)) {
+            sdl.append(" @decimal");
+          }
+          if (schema.counters().contains(field)) {
+            sdl.append(" @crdt(type: ").append(CrdtType.PN_COUNTER.sdl()).append(')');
+          }
+        });
     return sdl.append(" }").toString();
   }
 
@@ -146,20 +143,19 @@ final class NodeCollectionCatalog implements CollectionCatalog {
   public CollectionSchema addFields(CollectionSchema more) {
     ArrayNode patch = json.createArrayNode();
     new TreeMap<>(more.kinds())
-        .forEach(
-            (field, kind) -> {
-              ObjectNode value =
-                  patch
-                      .addObject()
-                      .put("op", "add")
-                      .put("path", "/" + more.name() + "/Fields/-")
-                      .putObject("value")
-                      .put("Name", field)
-                      .put("Kind", kind.sdl());
-              if (more.counters().contains(field)) {
-                value.put("Typ", CrdtType.PN_COUNTER.number());
-              }
-            });
+        .forEach((field, kind) -> {
+          ObjectNode value =
+              patch
+                  .addObject()
+                  .put("op", "add")
+                  .put("path", "/" + more.name() + "/Fields/-")
+                  .putObject("value")
+                  .put("Name", field)
+                  .put("Kind", kind.sdl());
+          if (more.counters().contains(field)) {
+            value.put("Typ", CrdtType.PN_COUNTER.number());
+          }
+        });
     Optional<DefraException> refused =
         more.decimals().isEmpty() && more.logicalTypes().isEmpty() // a patch declares neither
             ? change(() -> route.patchSchema(patch.toString()))
@@ -278,24 +274,23 @@ final class NodeCollectionCatalog implements CollectionCatalog {
    * same change, which the new schema shows.
    */
   private Optional<DefraException> change(SchemaChange change) {
-    return call(
-        () -> {
-          try {
-            change.make();
-            return Optional.empty();
-          } catch (DefraException e) {
-            if (e.code().category().isRetryable()) {
-              throw e; // a retry may succeed
-            }
-            if (Long.bitCount(++refusals) == 1) { // increasingly rarely
-              LOG.warn(
-                  "The node rejected a schema change (number {} of this task): {}",
-                  refusals,
-                  e.getMessage());
-            }
-            return Optional.of(e);
-          }
-        });
+    return call(() -> {
+      try {
+        change.make();
+        return Optional.empty();
+      } catch (DefraException e) {
+        if (e.code().category().isRetryable()) {
+          throw e; // a retry may succeed
+        }
+        if (Long.bitCount(++refusals) == 1) { // increasingly rarely
+          LOG.warn(
+              "The node rejected a schema change (number {} of this task): {}",
+              refusals,
+              e.getMessage());
+        }
+        return Optional.of(e);
+      }
+    });
   }
 
   private static <T> T call(Call<T> call) {

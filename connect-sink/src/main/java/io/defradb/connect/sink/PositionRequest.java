@@ -46,9 +46,8 @@ final class PositionRequest {
         for (StoredPosition position : route.positions(settings.sink()).stored()) {
           stored.put(position.partition(), position.offset());
         }
-        offsets.forEach(
-            (partition, wanted) ->
-                check(partition, wanted, stored.getOrDefault(partition, NOTHING_STORED)));
+        offsets.forEach((partition, wanted) ->
+            check(partition, wanted, stored.getOrDefault(partition, NOTHING_STORED)));
         storedByNode.put(route, stored);
       }
       for (Map.Entry<IngestClient, Map<TopicPartition, Long>> node : storedByNode.entrySet()) {

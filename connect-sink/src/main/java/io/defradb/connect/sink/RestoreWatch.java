@@ -69,11 +69,9 @@ final class RestoreWatch {
     changed.removeIf(partition -> now.feedId().equals(feedIds.get(partition)));
     if (!changed.isEmpty()) {
       Set<String> origins = route.restoredFrom().keySet();
-      changed.removeIf(
-          partition ->
-              !origins.contains(feedIds.get(partition))
-                  && now.stored().stream()
-                      .noneMatch(stored -> stored.partition().equals(partition)));
+      changed.removeIf(partition ->
+          !origins.contains(feedIds.get(partition))
+              && now.stored().stream().noneMatch(stored -> stored.partition().equals(partition)));
     }
     return changed;
   }

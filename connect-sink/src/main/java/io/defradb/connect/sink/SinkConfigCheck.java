@@ -29,17 +29,16 @@ final class SinkConfigCheck {
     // Common settings may be incomplete if every topic completes them.
     boolean isCommonUsed = !others.isEmpty() || overridden.isEmpty() || isByRegex(given);
     Config config = isCommonUsed ? check(common, others) : checkEach(common);
-    overridden.forEach(
-        (topic, own) -> {
-          if (!isRead(given, topic)) {
-            ConfigErrors.add(
-                config, TOPICS, "lacks " + topic + ", which a topic.override setting names");
-          } else if (errors(config, NodeSetting.URL.key()).isEmpty()) { // or each would wait again
-            check(own, List.of(topic))
-                .configValues()
-                .forEach(value -> report(config, given, topic, value));
-          }
-        });
+    overridden.forEach((topic, own) -> {
+      if (!isRead(given, topic)) {
+        ConfigErrors.add(
+            config, TOPICS, "lacks " + topic + ", which a topic.override setting names");
+      } else if (errors(config, NodeSetting.URL.key()).isEmpty()) { // or each would wait again
+        check(own, List.of(topic))
+            .configValues()
+            .forEach(value -> report(config, given, topic, value));
+      }
+    });
     return config;
   }
 

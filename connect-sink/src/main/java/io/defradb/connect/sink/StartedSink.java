@@ -248,9 +248,8 @@ final class StartedSink implements AutoCloseable {
   private void take(Collection<SinkRecord> records) {
     writers.requireHealthy();
     if (isOpening()) {
-      records.forEach(
-          it ->
-              restoredCounters.consumerIsAt(PendingRecord.partition(it), it.originalKafkaOffset()));
+      records.forEach(it ->
+          restoredCounters.consumerIsAt(PendingRecord.partition(it), it.originalKafkaOffset()));
     }
     if (settings.node().hasHubs()) {
       watchHubs();
@@ -518,17 +517,16 @@ final class StartedSink implements AutoCloseable {
     if (isAnotherNode) {
       return Map.of();
     }
-    delivered.forEach(
-        (id, position) -> {
-          AssignedPartition partition = assigned.get(id);
-          if (partition != null) {
-            noticePosition(partition, position.offset());
-            restoredCounters.consumerIsAt(id, position.offset());
-            if (!partition.isUnopened() && !partition.isSeeking()) {
-              restoredCounters.examinedUpTo(id, position.offset());
-            }
-          }
-        });
+    delivered.forEach((id, position) -> {
+      AssignedPartition partition = assigned.get(id);
+      if (partition != null) {
+        noticePosition(partition, position.offset());
+        restoredCounters.consumerIsAt(id, position.offset());
+        if (!partition.isUnopened() && !partition.isSeeking()) {
+          restoredCounters.examinedUpTo(id, position.offset());
+        }
+      }
+    });
     if (isBeginningRequested) {
       isBeginningRequested = false;
       return Map.of();
@@ -538,17 +536,16 @@ final class StartedSink implements AutoCloseable {
     }
     Map<TopicPartition, Long> stored = writers.stored();
     Map<TopicPartition, OffsetAndMetadata> committable = new HashMap<>();
-    delivered.forEach(
-        (id, position) -> {
-          AssignedPartition partition = assigned.get(id);
-          Long offset = stored.get(id);
-          if (partition != null && offset != null) {
-            boolean isPassed = !partition.isSeeking() && writers.isIdle(id);
-            long reached = position.offset();
-            long next = isPassed ? reached : Math.min(offset + 1, reached);
-            committable.put(id, new OffsetAndMetadata(next));
-          }
-        });
+    delivered.forEach((id, position) -> {
+      AssignedPartition partition = assigned.get(id);
+      Long offset = stored.get(id);
+      if (partition != null && offset != null) {
+        boolean isPassed = !partition.isSeeking() && writers.isIdle(id);
+        long reached = position.offset();
+        long next = isPassed ? reached : Math.min(offset + 1, reached);
+        committable.put(id, new OffsetAndMetadata(next));
+      }
+    });
     return committable;
   }
 

@@ -152,12 +152,11 @@ class DefraSinkTaskTest {
     task.put(LongStream.range(42, 52).mapToObj(DefraSinkTaskTest::tombstone).toList());
     answer("/api/v0/ingest", 410, "{\"error\":\"another feed\",\"code\":\"FEED_GONE\"}");
     await()
-        .until(
-            () -> {
-              requestedPaths.clear(); // a batch that was still accepted can end the first pause
-              task.put(List.of());
-              return requestedPaths.contains("offset orders-0 42");
-            });
+        .until(() -> {
+          requestedPaths.clear(); // a batch that was still accepted can end the first pause
+          task.put(List.of());
+          return requestedPaths.contains("offset orders-0 42");
+        });
     assertThat(requestedPaths).doesNotContain("resume orders-0");
     task.put(List.of());
     assertThat(requestedPaths).contains("resume orders-0");

@@ -254,13 +254,12 @@ class NodeCollectionCatalogTest {
       ObjectNode description = json.createObjectNode();
       ObjectNode schema = description.putObject("schema").put("Name", collection);
       ArrayNode described = schema.putArray("Fields");
-      fields.forEach(
-          (name, field) ->
-              described
-                  .addObject()
-                  .put("Name", name)
-                  .put("Kind", field.kind().number())
-                  .put("Typ", field.crdt().number()));
+      fields.forEach((name, field) ->
+          described
+              .addObject()
+              .put("Name", name)
+              .put("Kind", field.kind().number())
+              .put("Typ", field.crdt().number()));
       return description;
     }
 

@@ -66,11 +66,10 @@ class PositionsOfVersion010Test {
     assertThat(sought).containsExactly("{orders-0=41}");
     task.put(List.of(tombstone("a", 41), tombstone("b", 42)));
     await()
-        .untilAsserted(
-            () -> {
-              task.put(List.of());
-              assertThat(batches).isNotEmpty();
-            });
+        .untilAsserted(() -> {
+          task.put(List.of());
+          assertThat(batches).isNotEmpty();
+        });
     assertThat(batches.get(0)).contains("\"upTo\":42", "\"after\":41");
   }
 

@@ -135,17 +135,16 @@ final class CollectionMonitor {
   private boolean repeatSnapshots(DefraClient client) throws InterruptedException {
     Map<SourcePartition, SourceOffset.Streaming> positions = streams.streamed();
     Map<SourcePartition, SourceOffset.Streaming> due = new HashMap<>();
-    positions.forEach(
-        (partition, at) -> {
-          if (!needsSweep(partition, at) && !needsOtherDocuments(partition, at)) {
-            catchingUp.remove(partition);
-            adopt(partition, at);
-          } else if (at.seq() >= catchingUp.computeIfAbsent(partition, key -> feed.newest())) {
-            due.put(partition, at);
-          } else {
-            dueAt = System.nanoTime() + CATCH_UP_INTERVAL.toNanos();
-          }
-        });
+    positions.forEach((partition, at) -> {
+      if (!needsSweep(partition, at) && !needsOtherDocuments(partition, at)) {
+        catchingUp.remove(partition);
+        adopt(partition, at);
+      } else if (at.seq() >= catchingUp.computeIfAbsent(partition, key -> feed.newest())) {
+        due.put(partition, at);
+      } else {
+        dueAt = System.nanoTime() + CATCH_UP_INTERVAL.toNanos();
+      }
+    });
     if (due.isEmpty()) {
       return false;
     }

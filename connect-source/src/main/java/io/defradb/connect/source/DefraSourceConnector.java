@@ -86,12 +86,11 @@ public final class DefraSourceConnector extends SourceConnector {
     Set<String> collections = new HashSet<>();
     byGroup.values().forEach(collections::addAll);
     // A group that is down gets a task all the same, which shows it as disconnected.
-    watches.forEach(
-        (group, watch) -> {
-          if (!watch.hasResponse()) {
-            byGroup.put(group, collections.stream().sorted().toList());
-          }
-        });
+    watches.forEach((group, watch) -> {
+      if (!watch.hasResponse()) {
+        byGroup.put(group, collections.stream().sorted().toList());
+      }
+    });
     if (collections.isEmpty()
         && !watches.values().stream().allMatch(CollectionWatch::hasResponse)) {
       // Connect keeps the former tasks, which show the outage, and asks again.

@@ -62,11 +62,10 @@ final class FeedRetention {
     long seq =
         stored.stream()
             .filter(offset -> offset.feedId().equals(feedId))
-            .mapToLong(
-                offset ->
-                    offset instanceof SourceOffset.Snapshotting at
-                        ? at.parts().firstSeq()
-                        : ((SourceOffset.Streaming) offset).seq())
+            .mapToLong(offset ->
+                offset instanceof SourceOffset.Snapshotting at
+                    ? at.parts().firstSeq()
+                    : ((SourceOffset.Streaming) offset).seq())
             .min()
             .orElse(position);
     try {

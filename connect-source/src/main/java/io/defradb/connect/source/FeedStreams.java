@@ -149,11 +149,10 @@ final class FeedStreams implements AutoCloseable {
     streams.forEach(stream -> ready.putAll(stream.offsets()));
     closeStreams();
     Map<Integer, Map<SourcePartition, SourceOffset.Streaming>> byShard = new HashMap<>();
-    ready.forEach(
-        (sourcePartition, offset) ->
-            byShard
-                .computeIfAbsent(sourcePartition.shard(), shard -> new HashMap<>())
-                .put(sourcePartition, offset));
+    ready.forEach((sourcePartition, offset) ->
+        byShard
+            .computeIfAbsent(sourcePartition.shard(), shard -> new HashMap<>())
+            .put(sourcePartition, offset));
     byShard.values().forEach(from -> streams.add(factory.open(pageArrivalSignal, from)));
   }
 

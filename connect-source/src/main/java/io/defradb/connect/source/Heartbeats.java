@@ -54,15 +54,14 @@ final class Heartbeats {
       return records;
     }
     Instant now = clock.instant();
-    offsets.forEach(
-        (sourcePartition, offset) -> {
-          Instant last = sent.computeIfAbsent(sourcePartition, key -> now);
-          if (last.plus(settings.heartbeat()).isAfter(now)) {
-            return;
-          }
-          sent.put(sourcePartition, now);
-          records.add(record(sourcePartition, offset));
-        });
+    offsets.forEach((sourcePartition, offset) -> {
+      Instant last = sent.computeIfAbsent(sourcePartition, key -> now);
+      if (last.plus(settings.heartbeat()).isAfter(now)) {
+        return;
+      }
+      sent.put(sourcePartition, now);
+      records.add(record(sourcePartition, offset));
+    });
     return records;
   }
 

@@ -128,9 +128,8 @@ final class HubFailover implements AutoCloseable {
       String feed = hub.feedId();
       Map<SourcePartition, SourceOffset> translated = translate(offsets, hub, feed);
       if (translated.entrySet().stream()
-          .allMatch(
-              each ->
-                  !needed.containsKey(each.getKey()) || each.getValue().feedId().equals(feed))) {
+          .allMatch(each ->
+              !needed.containsKey(each.getKey()) || each.getValue().feedId().equals(feed))) {
         if (!hub.equals(former)) {
           LOG.info("Reading the hub {}", hub);
         }
@@ -164,16 +163,15 @@ final class HubFailover implements AutoCloseable {
       }
     }
     Map<SourcePartition, SourceOffset> translated = new HashMap<>(offsets);
-    translated.replaceAll(
-        (partition, offset) -> {
-          Map<String, List<Mark>> marks = marksByFeed.getOrDefault(offset.feedId(), Map.of());
-          List<Mark> history = marks.getOrDefault(partition.collection(), List.of());
-          if (marks.isEmpty()) {
-            return offset;
-          }
-          warnOfUncompared(offset, history, hub);
-          return offset.translated(feed, seq -> Mark.translate(history, seq));
-        });
+    translated.replaceAll((partition, offset) -> {
+      Map<String, List<Mark>> marks = marksByFeed.getOrDefault(offset.feedId(), Map.of());
+      List<Mark> history = marks.getOrDefault(partition.collection(), List.of());
+      if (marks.isEmpty()) {
+        return offset;
+      }
+      warnOfUncompared(offset, history, hub);
+      return offset.translated(feed, seq -> Mark.translate(history, seq));
+    });
     return translated;
   }
 

@@ -61,11 +61,10 @@ final class OffsetReset {
   private static void report(SourceSettings settings, List<SourcePartition> reset)
       throws InterruptedException {
     List<SourcePartition> unknown = new ArrayList<>(reset);
-    unknown.removeIf(
-        it ->
-            !it.source().equals(settings.topicPrefix())
-                || !it.group().equals(settings.group())
-                || !settings.choice().has(it.collection()));
+    unknown.removeIf(it ->
+        !it.source().equals(settings.topicPrefix())
+            || !it.group().equals(settings.group())
+            || !settings.choice().has(it.collection()));
     for (URI url : settings.node().urls()) {
       if (unknown.isEmpty()) {
         return;
@@ -75,10 +74,8 @@ final class OffsetReset {
             new FeedInfoReader(settings)
                 .read(
                     client, unknown.stream().map(SourcePartition::collection).distinct().toList());
-        unknown.removeIf(
-            it ->
-                !feed.collections().containsKey(it.collection())
-                    || feed.stateOf(it).hasPublished(it));
+        unknown.removeIf(it ->
+            !feed.collections().containsKey(it.collection()) || feed.stateOf(it).hasPublished(it));
         if (!unknown.isEmpty()) {
           FeedRetention.register(
               client,

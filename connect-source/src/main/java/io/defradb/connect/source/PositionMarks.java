@@ -109,12 +109,11 @@ final class PositionMarks {
   /** Returns the known positions, for any number of shards. */
   Map<SourcePartition, SourceOffset> positions() {
     Map<SourcePartition, SourceOffset> positions = new HashMap<>();
-    entries.forEach(
-        (partition, entry) -> {
-          if (!entry.facts().isEmpty()) {
-            positions.put(partition, entry.toOffset());
-          }
-        });
+    entries.forEach((partition, entry) -> {
+      if (!entry.facts().isEmpty()) {
+        positions.put(partition, entry.toOffset());
+      }
+    });
     return positions;
   }
 

@@ -121,14 +121,13 @@ final class ProgressReporter {
     List<SourceRecord> records = new ArrayList<>();
     streams
         .positions()
-        .forEach(
-            (partition, at) -> {
-              if (isAwaited
-                  && !at.equals(committed.get(partition))
-                  && !delivery.isSent(partition, at)) {
-                records.add(heartbeats.record(partition, at));
-              }
-            });
+        .forEach((partition, at) -> {
+          if (isAwaited
+              && !at.equals(committed.get(partition))
+              && !delivery.isSent(partition, at)) {
+            records.add(heartbeats.record(partition, at));
+          }
+        });
     return records;
   }
 

@@ -42,12 +42,11 @@ record RestoredFeed(String id, Map<String, Long> origins) {
       Map<SourcePartition, SourceOffset> sent,
       boolean canSnapshot) {
     Map<SourcePartition, SourceOffset> offsets = new HashMap<>(stored);
-    sent.forEach(
-        (partition, offset) -> {
-          if (continues(offset.feedId())) {
-            offsets.put(partition, offset);
-          }
-        });
+    sent.forEach((partition, offset) -> {
+      if (continues(offset.feedId())) {
+        offsets.put(partition, offset);
+      }
+    });
     offsets.replaceAll((partition, offset) -> translate(partition, offset, canSnapshot));
     return offsets;
   }
@@ -86,21 +85,20 @@ record RestoredFeed(String id, Map<String, Long> origins) {
                 || stored.values().stream().anyMatch(at -> lacks(at.feedId(), at.lastSeq()))
             : lacks(first.id(), first.newest());
     Map<SourcePartition, SourceOffset> offsets = new HashMap<>(translated);
-    translated.forEach(
-        (partition, at) -> {
-          boolean isMoved =
-              at.feedId().equals(id) && continues(stored.getOrDefault(partition, at).feedId());
-          if (isMoved && hasLostEntries) {
-            offsets.put(partition, outdated(at));
-          } else if (isMoved && hasStartedLater) {
-            LOG.warn(
-                "The offset of {} is from before the node was restored. If the worker has crashed between"
-                    + " the backup and the restore, Kafka may have changes that the node has lost."
-                    + " Delete the source's offsets in that case, so that a new snapshot corrects them."
-                    + " With snapshot.after.restore=when_unsure, the source does that itself",
-                partition);
-          }
-        });
+    translated.forEach((partition, at) -> {
+      boolean isMoved =
+          at.feedId().equals(id) && continues(stored.getOrDefault(partition, at).feedId());
+      if (isMoved && hasLostEntries) {
+        offsets.put(partition, outdated(at));
+      } else if (isMoved && hasStartedLater) {
+        LOG.warn(
+            "The offset of {} is from before the node was restored. If the worker has crashed between"
+                + " the backup and the restore, Kafka may have changes that the node has lost."
+                + " Delete the source's offsets in that case, so that a new snapshot corrects them."
+                + " With snapshot.after.restore=when_unsure, the source does that itself",
+            partition);
+      }
+    });
     return offsets;
   }
 

@@ -192,20 +192,18 @@ final class ResumePlanner {
     }
     Map<SourcePartition, SourceOffset> unstored = new LinkedHashMap<>(plan.begun());
     plan.streamed()
-        .forEach(
-            (partition, offset) -> {
-              boolean isUnknownToConnect =
-                  resumed.containsKey(partition) && !inConnect.containsKey(partition);
-              if (isUnknownToConnect) {
-                unstored.putIfAbsent(partition, offset);
-              }
-            });
+        .forEach((partition, offset) -> {
+          boolean isUnknownToConnect =
+              resumed.containsKey(partition) && !inConnect.containsKey(partition);
+          if (isUnknownToConnect) {
+            unstored.putIfAbsent(partition, offset);
+          }
+        });
     if (settings.heartbeat().isZero()) {
       unstored.keySet().removeIf(firstPositions::keeps);
     }
-    unstored.replaceAll(
-        (partition, at) ->
-            plan.replays().containsKey(partition) ? at.with(at.lineage().unsealed()) : at);
+    unstored.replaceAll((partition, at) ->
+        plan.replays().containsKey(partition) ? at.with(at.lineage().unsealed()) : at);
     return new Resume(plan, unstored);
   }
 
@@ -334,17 +332,14 @@ final class ResumePlanner {
       Map<SourcePartition, SourceOffset> latest,
       Map<SourcePartition, SourceOffset> stored) {
     Map<SourcePartition, SourceOffset> moved = new HashMap<>();
-    resumed.forEach(
-        (partition, offset) -> {
-          SourceOffset before = latest.get(partition);
-          boolean isStoredInFeed =
-              before != null
-                  && isOfFeed(before)
-                  && isOfFeed(stored.getOrDefault(partition, before));
-          if (isOfFeed(offset) && !isStoredInFeed) {
-            moved.put(partition, offset);
-          }
-        });
+    resumed.forEach((partition, offset) -> {
+      SourceOffset before = latest.get(partition);
+      boolean isStoredInFeed =
+          before != null && isOfFeed(before) && isOfFeed(stored.getOrDefault(partition, before));
+      if (isOfFeed(offset) && !isStoredInFeed) {
+        moved.put(partition, offset);
+      }
+    });
     return moved;
   }
 
@@ -360,10 +355,9 @@ final class ResumePlanner {
     }
     List<String> unread =
         settings.collections().stream()
-            .filter(
-                name ->
-                    stored.keySet().stream().filter(it -> it.collection().equals(name)).count()
-                        < settings.shards())
+            .filter(name ->
+                stored.keySet().stream().filter(it -> it.collection().equals(name)).count()
+                    < settings.shards())
             .toList();
     return unread.isEmpty() ? 0 : new StartTime(client, unread, time).position();
   }

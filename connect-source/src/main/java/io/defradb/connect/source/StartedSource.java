@@ -286,28 +286,26 @@ final class StartedSource implements AutoCloseable {
 
   private void resume(ResumePlan plan) {
     plan.streamed()
-        .forEach(
-            (partition, at) -> {
-              Boolean hasDeletes = plan.replays().get(partition);
-              if (hasDeletes == null) {
-                parts.streams.add(partition, at);
-              } else {
-                parts.snapshots.addReplay(parts.planner.feed(), partition, at, hasDeletes);
-              }
-            });
+        .forEach((partition, at) -> {
+          Boolean hasDeletes = plan.replays().get(partition);
+          if (hasDeletes == null) {
+            parts.streams.add(partition, at);
+          } else {
+            parts.snapshots.addReplay(parts.planner.feed(), partition, at, hasDeletes);
+          }
+        });
     plan.unread()
         .forEach((partition, from) -> parts.snapshots.add(parts.planner.feed(), partition, from));
     if (parts.snapshots.isEmpty()) {
       parts.snapshotProgress.initialSkipped(parts.planner.feed().id());
     }
     plan.streamed()
-        .forEach(
-            (sourcePartition, offset) -> {
-              String again = offset.again();
-              if (again != null) {
-                parts.incremental.resumeAt(sourcePartition, again);
-              }
-            });
+        .forEach((sourcePartition, offset) -> {
+          String again = offset.again();
+          if (again != null) {
+            parts.incremental.resumeAt(sourcePartition, again);
+          }
+        });
     phase =
         parts.snapshots.isEmpty()
             ? new TaskPhase.Streaming()

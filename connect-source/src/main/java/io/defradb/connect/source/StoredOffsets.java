@@ -109,14 +109,13 @@ final class StoredOffsets {
     Map<SourcePartition, SourceOffset> stored = new HashMap<>();
     storage
         .offsets(partitions.keySet())
-        .forEach(
-            (partition, map) -> {
-              SourcePartition sourcePartition = partitions.get(partition);
-              SourceOffset offset = SourceOffset.parse(map);
-              if (sourcePartition != null && offset != null) {
-                stored.put(sourcePartition, offset);
-              }
-            });
+        .forEach((partition, map) -> {
+          SourcePartition sourcePartition = partitions.get(partition);
+          SourceOffset offset = SourceOffset.parse(map);
+          if (sourcePartition != null && offset != null) {
+            stored.put(sourcePartition, offset);
+          }
+        });
     return stored;
   }
 

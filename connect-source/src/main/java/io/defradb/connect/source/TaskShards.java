@@ -68,18 +68,16 @@ final class TaskShards {
       return List.of(config);
     }
     List<Map<String, String>> assigned = new ArrayList<>();
-    groups.forEach(
-        (group, settings) -> {
-          String shards = config.get(keyOf(KEY, group));
-          if (shards != null) {
-            Map<String, String> own = new HashMap<>(settings);
-            own.put(KEY, shards);
-            own.put(
-                SourceSettings.CHOSEN,
-                config.getOrDefault(keyOf(SourceSettings.CHOSEN, group), ""));
-            assigned.add(own);
-          }
-        });
+    groups.forEach((group, settings) -> {
+      String shards = config.get(keyOf(KEY, group));
+      if (shards != null) {
+        Map<String, String> own = new HashMap<>(settings);
+        own.put(KEY, shards);
+        own.put(
+            SourceSettings.CHOSEN, config.getOrDefault(keyOf(SourceSettings.CHOSEN, group), ""));
+        assigned.add(own);
+      }
+    });
     if (assigned.size() > 1) {
       assigned.forEach(own -> own.put(SourceConfigDef.POLL_INTERVAL, SHARED_POLL_MILLIS));
     }

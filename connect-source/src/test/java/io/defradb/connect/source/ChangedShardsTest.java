@@ -209,24 +209,22 @@ class ChangedShardsTest {
    */
   private boolean isAllSent() {
     return written().entrySet().stream()
-        .allMatch(
-            each -> {
-              List<Long> events = sent.getOrDefault(each.getKey(), List.of());
-              Long last = each.getValue().get(each.getValue().size() - 1);
-              boolean isDeleted = log.get((int) (last - 1)).op().equals("delete");
-              return events.isEmpty() ? isDeleted : events.contains(last);
-            });
+        .allMatch(each -> {
+          List<Long> events = sent.getOrDefault(each.getKey(), List.of());
+          Long last = each.getValue().get(each.getValue().size() - 1);
+          boolean isDeleted = log.get((int) (last - 1)).op().equals("delete");
+          return events.isEmpty() ? isDeleted : events.contains(last);
+        });
   }
 
   private void assertAllSentOnce() {
     Map<String, List<Long>> written = written();
-    sent.forEach(
-        (docId, events) -> {
-          List<Long> all = written.get(docId);
-          assertThat(events)
-              .as("events of %s", docId)
-              .isEqualTo(all.subList(all.indexOf(events.get(0)), all.size()));
-        });
+    sent.forEach((docId, events) -> {
+      List<Long> all = written.get(docId);
+      assertThat(events)
+          .as("events of %s", docId)
+          .isEqualTo(all.subList(all.indexOf(events.get(0)), all.size()));
+    });
   }
 
   private void write(Random random, int count) {
@@ -353,10 +351,9 @@ class ChangedShardsTest {
         .filter(each -> each.getKey().compareTo(after) > 0 && isInShard(query, each.getKey()))
         .filter(each -> !log.get(each.getValue() - 1).op().equals("delete"))
         .sorted(Comparator.comparing(Map.Entry::getKey))
-        .forEach(
-            each ->
-                text.append("{\"seq\":" + each.getValue() + ",\"docID\":\"" + each.getKey())
-                    .append("\",\"collection\":\"A\",\"schemaVersionID\":\"vA\",\"after\":{}}\n"));
+        .forEach(each ->
+            text.append("{\"seq\":" + each.getValue() + ",\"docID\":\"" + each.getKey())
+                .append("\",\"collection\":\"A\",\"schemaVersionID\":\"vA\",\"after\":{}}\n"));
     FakeNode.send(call, 200, text + "{\"end\":true}\n");
   }
 

@@ -101,12 +101,11 @@ class DefraSourceTaskTest {
     List<Integer> sizes = new ArrayList<>();
     await()
         .atMost(PATIENCE)
-        .until(
-            () -> {
-              List<SourceRecord> records = task.poll();
-              sizes.add(records == null ? 0 : records.size());
-              return sizes.stream().mapToInt(Integer::intValue).sum() == 4;
-            });
+        .until(() -> {
+          List<SourceRecord> records = task.poll();
+          sizes.add(records == null ? 0 : records.size());
+          return sizes.stream().mapToInt(Integer::intValue).sum() == 4;
+        });
     task.stop();
     assertThat(sizes).allMatch(size -> size <= 1);
   }

@@ -156,14 +156,13 @@ class StreamingTaskTest {
       await().atMost(PATIENCE).until(() -> place.get() > 10); // two pages wait together
       await()
           .atMost(PATIENCE)
-          .until(
-              () -> {
-                List<SourceRecord> polled = task.poll();
-                if (polled != null) {
-                  polled.forEach(it -> places.add(it.sourceOffset().get(SourceOffset.SEQ)));
-                }
-                return places.contains(12L);
-              });
+          .until(() -> {
+            List<SourceRecord> polled = task.poll();
+            if (polled != null) {
+              polled.forEach(it -> places.add(it.sourceOffset().get(SourceOffset.SEQ)));
+            }
+            return places.contains(12L);
+          });
     } finally {
       task.stop();
     }
@@ -240,13 +239,12 @@ class StreamingTaskTest {
   /** Returns the topic, {@code total_order} and {@code data_collection_order} of each event. */
   private static List<String> orders(List<SourceRecord> events) {
     return events.stream()
-        .map(
-            event -> {
-              Struct place = ((Struct) event.value()).getStruct("transaction");
-              return "%s %s %s"
-                  .formatted(
-                      event.topic(), place.get("total_order"), place.get("data_collection_order"));
-            })
+        .map(event -> {
+          Struct place = ((Struct) event.value()).getStruct("transaction");
+          return "%s %s %s"
+              .formatted(
+                  event.topic(), place.get("total_order"), place.get("data_collection_order"));
+        })
         .toList();
   }
 
@@ -566,9 +564,9 @@ class StreamingTaskTest {
   /** Describes the collection A as one whose snapshots can be complete. */
   private static String description(boolean exists, String removals) {
     return """
-        {"A":{"exists":%b,"evicts":false,"hidesDocuments":false,"removals":"%s",
-          "versionSwitches":0}}
-        """
+    {"A":{"exists":%b,"evicts":false,"hidesDocuments":false,"removals":"%s",
+      "versionSwitches":0}}
+    """
         .formatted(exists, removals);
   }
 
@@ -595,11 +593,10 @@ class StreamingTaskTest {
     goOnAt(at(9), A, B);
 
     assertThat(read(Map.of(), all -> true))
-        .extracting(
-            it ->
-                (it.value() instanceof Struct event ? event.get("op") : "tombstone")
-                    + "@"
-                    + header(it, "defradb.asOf"))
+        .extracting(it ->
+            (it.value() instanceof Struct event ? event.get("op") : "tombstone")
+                + "@"
+                + header(it, "defradb.asOf"))
         .containsExactly("r@10", "d@11", "tombstone@11");
     assertThat(read(Map.of("message.key.columns", "A:n"), all -> true))
         .as("a revocation has no key")
@@ -843,10 +840,9 @@ class StreamingTaskTest {
 
     assertThat(records)
         .hasSize(format.equals("document") ? 2 : 3)
-        .allMatch(
-            record ->
-                docId(record).equals(excluded)
-                    && record.headers().lastWithName("defradb.erased") != null);
+        .allMatch(record ->
+            docId(record).equals(excluded)
+                && record.headers().lastWithName("defradb.erased") != null);
     assertThat(records.get(0))
         .extracting(SourceRecord::topic, SourceRecord::value)
         .containsExactly("p.conflict", null);
@@ -872,11 +868,10 @@ class StreamingTaskTest {
     assertThat(read(Map.of("snapshot.mode", "always", "skipped.operations", "d"), all -> true))
         .filteredOn(record -> !docId(record).equals(MARKER))
         .hasSize(2)
-        .allSatisfy(
-            record ->
-                assertThat(record.headers())
-                    .extracting(Header::key)
-                    .contains("defradb.erased", "defradb.partial"));
+        .allSatisfy(record ->
+            assertThat(record.headers())
+                .extracting(Header::key)
+                .contains("defradb.erased", "defradb.partial"));
   }
 
   @ParameterizedTest

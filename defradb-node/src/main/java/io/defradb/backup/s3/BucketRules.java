@@ -48,12 +48,11 @@ record BucketRules(boolean expires, boolean mayHaveVersions, boolean hasLocks) {
         settings.getOrDefault("lifecycle", none).childrenWithName("Rule").stream()
             .filter(rule -> covers(rule, prefix) && removes(rule))
             .toList();
-    expiring.forEach(
-        rule ->
-            warnings.accept(
-                "the bucket's lifecycle rule \""
-                    + field(rule, "ID")
-                    + "\" deletes or archives backups by their age, whatever --keep says. Every backup therefore uploads all files again"));
+    expiring.forEach(rule ->
+        warnings.accept(
+            "the bucket's lifecycle rule \""
+                + field(rule, "ID")
+                + "\" deletes or archives backups by their age, whatever --keep says. Every backup therefore uploads all files again"));
     XmlElement lock = settings.getOrDefault("object-lock", none);
     if (!field(lock, "Rule", "DefaultRetention", "Mode").isEmpty()) {
       warnings.accept(

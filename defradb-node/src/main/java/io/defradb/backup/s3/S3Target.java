@@ -83,14 +83,13 @@ public final class S3Target implements BackupTarget {
     String checksum = md5(content); // Object Lock requires it
     bucket.require(
         name,
-        bucket.send(
-            client ->
-                client
-                    .path(prefix + name)
-                    .method(HttpMethod.PUT)
-                    .header("Content-MD5", checksum)
-                    .header("Content-Type", "application/octet-stream")
-                    .requestBody(content)));
+        bucket.send(client ->
+            client
+                .path(prefix + name)
+                .method(HttpMethod.PUT)
+                .header("Content-MD5", checksum)
+                .header("Content-Type", "application/octet-stream")
+                .requestBody(content)));
     if (rules != null
         && rules
             .mayHaveVersions()) { // earlier versions have the same content; a locked version stays
@@ -104,12 +103,11 @@ public final class S3Target implements BackupTarget {
 
   private boolean deleteVersion(String name, XmlElement version) throws IOException {
     Response response =
-        bucket.send(
-            client ->
-                client
-                    .path(prefix + name)
-                    .query("versionId", field(version, "VersionId"))
-                    .method(HttpMethod.DELETE));
+        bucket.send(client ->
+            client
+                .path(prefix + name)
+                .query("versionId", field(version, "VersionId"))
+                .method(HttpMethod.DELETE));
     return response.isOk() || response.statusCode() == 404;
   }
 
@@ -147,12 +145,10 @@ public final class S3Target implements BackupTarget {
 
   private XmlElement page(String folder, String token) throws IOException {
     Response response =
-        bucket.send(
-            client -> {
-              Request request =
-                  client.query("list-type", "2").query("prefix", prefix + folder + "/");
-              return token.isEmpty() ? request : request.query("continuation-token", token);
-            });
+        bucket.send(client -> {
+          Request request = client.query("list-type", "2").query("prefix", prefix + folder + "/");
+          return token.isEmpty() ? request : request.query("continuation-token", token);
+        });
     XmlElement page = bucket.parse(bucket.require(folder, response));
     if (!page.name().equals("ListBucketResult")) {
       throw new IOException(address + ": the response is not a list of objects");
@@ -185,11 +181,10 @@ public final class S3Target implements BackupTarget {
     do {
       String marker = next;
       Response listed =
-          bucket.send(
-              client -> {
-                Request request = client.query("versions", "").query("prefix", prefix + start);
-                return marker.isEmpty() ? request : request.query("key-marker", marker);
-              });
+          bucket.send(client -> {
+            Request request = client.query("versions", "").query("prefix", prefix + start);
+            return marker.isEmpty() ? request : request.query("key-marker", marker);
+          });
       if (!listed.isOk()) {
         return versions;
       }

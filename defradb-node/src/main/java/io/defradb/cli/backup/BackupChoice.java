@@ -53,16 +53,14 @@ final class BackupChoice {
     List<Backup> candidates = number == 0 ? repository.all(damage -> {}) : List.of(newest);
     return candidates.stream()
         .filter(backup -> backup.manifest().isOfSameStore(last))
-        .filter(
-            backup ->
-                point instanceof RestorePoint.Time || !last.abandoned().contains(backup.number()))
+        .filter(backup ->
+            point instanceof RestorePoint.Time || !last.abandoned().contains(backup.number()))
         .filter(backup -> reaches(backup.manifest(), point, last.feedId()))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new CommandException(
-                    "backup %s ends before that point, at seq %s and %s: omit --as-of to restore all of it"
-                        .formatted(newest.number(), last.seq(), last.time())));
+        .orElseThrow(() ->
+            new CommandException(
+                "backup %s ends before that point, at seq %s and %s: omit --as-of to restore all of it"
+                    .formatted(newest.number(), last.seq(), last.time())));
   }
 
   /** Adds the remedy to the failure of a damaged backup. */
@@ -85,24 +83,20 @@ final class BackupChoice {
       throws IOException {
     List<Backup> earlier =
         repository.all(damage -> {}).stream()
-            .filter(
-                it ->
-                    it.number() < chosen.number() && it.manifest().isOfSameStore(chosen.manifest()))
+            .filter(it ->
+                it.number() < chosen.number() && it.manifest().isOfSameStore(chosen.manifest()))
             .toList();
     String advice =
         earlier.stream()
             .filter(it -> reaches(it.manifest(), point, chosen.manifest().feedId()))
             .findFirst()
             .map(it -> "An earlier backup reaches that point: use --backup " + it.number())
-            .or(
-                () ->
-                    earlier.stream()
-                        .reduce((older, newer) -> newer)
-                        .map(
-                            it ->
-                                "Use --backup %d without --as-of for the state of %s, at seq %d"
-                                    .formatted(
-                                        it.number(), it.manifest().time(), it.manifest().seq())))
+            .or(() ->
+                earlier.stream()
+                    .reduce((older, newer) -> newer)
+                    .map(it ->
+                        "Use --backup %d without --as-of for the state of %s, at seq %d"
+                            .formatted(it.number(), it.manifest().time(), it.manifest().seq())))
             .orElse("The target has no earlier backup");
     return new CommandException(
         failure.getMessage()

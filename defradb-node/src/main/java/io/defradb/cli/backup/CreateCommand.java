@@ -106,12 +106,11 @@ final class CreateCommand {
         .filter(it -> it.manifest().keys().areIncluded())
         .reduce((older, newer) -> newer)
         .filter(last -> !LocalKeys.opens(last.manifest().keys(), passphrase))
-        .ifPresent(
-            last ->
-                call.warn(
-                    "the passphrase differs from that of backup "
-                        + last.number()
-                        + ". Make sure that you have kept the new passphrase"));
+        .ifPresent(last ->
+            call.warn(
+                "the passphrase differs from that of backup "
+                    + last.number()
+                    + ". Make sure that you have kept the new passphrase"));
   }
 
   private static KeepRule keepRule(Call call, @Nullable String passphrase) {

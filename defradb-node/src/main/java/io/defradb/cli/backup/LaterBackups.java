@@ -87,12 +87,11 @@ final class LaterBackups {
   /** Returns the last backup that both the newest backup and an abandoned backup continue. */
   private Optional<Backup> commonWith(Backup abandoned) throws IOException {
     return repository.all(damage -> {}).stream()
-        .filter(
-            backup ->
-                backup.number() < abandoned.number()
-                    && backup.manifest().isOfSameStore(newest())
-                    && !newest().abandoned().contains(backup.number())
-                    && !abandoned.manifest().abandoned().contains(backup.number()))
+        .filter(backup ->
+            backup.number() < abandoned.number()
+                && backup.manifest().isOfSameStore(newest())
+                && !newest().abandoned().contains(backup.number())
+                && !abandoned.manifest().abandoned().contains(backup.number()))
         .reduce((older, newer) -> newer);
   }
 

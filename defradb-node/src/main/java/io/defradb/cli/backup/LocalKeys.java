@@ -108,25 +108,23 @@ final class LocalKeys {
     }
     return Optional.ofNullable(included.get(name))
         .or(() -> stored(settings, name).filter(key -> isRight(name, key)))
-        .or(
-            () ->
-                KeyringGroup.existing(settings).stream()
-                    .flatMap(it -> it.replaced(name).stream())
-                    .map(Bytes::wrap)
-                    .filter(key -> isRight(name, key))
-                    .findAny())
-        .orElseThrow(
-            () ->
-                new CommandException(
-                    "the backup needs the "
-                        + name
-                        + " with the fingerprint "
-                        + manifest.keys().fingerprints().get(name)
-                        + (manifest.keys().areIncluded()
-                            ? ": set " + Settings.BACKUP_PASSPHRASE
-                            : ": copy the node's keyring of that time to "
-                                + settings.keyringFolder()
-                                + ", and set its secret")));
+        .or(() ->
+            KeyringGroup.existing(settings).stream()
+                .flatMap(it -> it.replaced(name).stream())
+                .map(Bytes::wrap)
+                .filter(key -> isRight(name, key))
+                .findAny())
+        .orElseThrow(() ->
+            new CommandException(
+                "the backup needs the "
+                    + name
+                    + " with the fingerprint "
+                    + manifest.keys().fingerprints().get(name)
+                    + (manifest.keys().areIncluded()
+                        ? ": set " + Settings.BACKUP_PASSPHRASE
+                        : ": copy the node's keyring of that time to "
+                            + settings.keyringFolder()
+                            + ", and set its secret")));
   }
 
   /** Returns the keyring's key for the store, if it is another one than that of the backup. */
@@ -227,12 +225,11 @@ final class LocalKeys {
   void store() {
     if (!included.isEmpty()) {
       Keyring keyring = KeyringGroup.keyring(settings);
-      included.forEach(
-          (name, key) -> {
-            if (keyring.get(name).isEmpty()) {
-              keyring.set(name, key.toArray());
-            }
-          });
+      included.forEach((name, key) -> {
+        if (keyring.get(name).isEmpty()) {
+          keyring.set(name, key.toArray());
+        }
+      });
     }
   }
 }

@@ -175,12 +175,11 @@ final class RestoreCommand {
     staged.commit();
     config
         .sharedAuditLog()
-        .ifPresent(
-            file ->
-                report.addWarning(
-                    "the node appends to the existing audit log "
-                        + file
-                        + ". Change api.audit.file if the original node continues to run"));
+        .ifPresent(file ->
+            report.addWarning(
+                "the node appends to the existing audit log "
+                    + file
+                    + ". Change api.audit.file if the original node continues to run"));
     addSteps(config.missingFiles(), owner.orElse(null));
     BackupGroup.print(call, report.write(result).endObject());
     call.console().out().flush();

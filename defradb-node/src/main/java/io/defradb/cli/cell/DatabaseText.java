@@ -65,10 +65,8 @@ public final class DatabaseText {
         ? cell
         : ESCAPE
             .matcher(cell)
-            .replaceAll(
-                it ->
-                    Matcher.quoteReplacement(
-                        String.valueOf(
-                            "\\\t\n\r\b\f\013\0".charAt("\\tnrbfv0".indexOf(it.group(1))))));
+            .replaceAll(it ->
+                Matcher.quoteReplacement(
+                    String.valueOf("\\\t\n\r\b\f\013\0".charAt("\\tnrbfv0".indexOf(it.group(1))))));
   }
 }

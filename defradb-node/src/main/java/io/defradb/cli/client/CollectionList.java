@@ -50,12 +50,11 @@ final class CollectionList {
           JsonInput.items(JsonText.parse(node.get("/collections", Map.of())))) {
         target
             .relations()
-            .forEach(
-                (field, root) -> {
-                  if (root.equals(Target.rootOf(description))) {
-                    related.put(field, Target.of(description));
-                  }
-                });
+            .forEach((field, root) -> {
+              if (root.equals(Target.rootOf(description))) {
+                related.put(field, Target.of(description));
+              }
+            });
       }
     }
     return related;

@@ -182,10 +182,9 @@ final class ExportCommand {
     return fields.isEmpty()
         ? target.fields().stream()
             .filter(it -> !it.equals(MongoTypes.FIELD))
-            .filter(
-                it ->
-                    !(target.isGeneration(it.name())
-                        && call.word("format").equals(Optional.of("mongo"))))
+            .filter(it ->
+                !(target.isGeneration(it.name())
+                    && call.word("format").equals(Optional.of("mongo"))))
             .toList()
         : fields;
   }
@@ -229,11 +228,10 @@ final class ExportCommand {
         },
         notes);
     sink.finish();
-    nulls.forEach(
-        (field, count) ->
-            notes.print(
-                ("Warning: %s is protected, and its empty values (%s) may be hidden from you;"
-                        + " --fields can leave it out.")
-                    .formatted(field, count)));
+    nulls.forEach((field, count) ->
+        notes.print(
+            ("Warning: %s is protected, and its empty values (%s) may be hidden from you;"
+                    + " --fields can leave it out.")
+                .formatted(field, count)));
   }
 }

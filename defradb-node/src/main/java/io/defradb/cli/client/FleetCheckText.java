@@ -47,9 +47,8 @@ final class FleetCheckText {
     lines.addAll(ManualLinks.lines(labels(check)));
     lines.add(summary(check, results));
     return lines.stream()
-        .map(
-            line ->
-                line.length() > LINE_LENGTH_MAX ? line.substring(0, LINE_LENGTH_MAX) + "..." : line)
+        .map(line ->
+            line.length() > LINE_LENGTH_MAX ? line.substring(0, LINE_LENGTH_MAX) + "..." : line)
         .map(ControlCharacters::escape)
         .toList();
   }

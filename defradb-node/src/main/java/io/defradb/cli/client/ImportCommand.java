@@ -235,10 +235,9 @@ final class ImportCommand {
     linked.keySet().retainAll(survey.relationsByDocId());
     linked
         .values()
-        .removeIf(
-            other ->
-                (call.isOn("dry-run") && other.name().equals(survey.target().name()))
-                    || CollectionSnapshot.hasDocuments(node, other.name()).isEmpty());
+        .removeIf(other ->
+            (call.isOn("dry-run") && other.name().equals(survey.target().name()))
+                || CollectionSnapshot.hasDocuments(node, other.name()).isEmpty());
     return linked;
   }
 
@@ -341,25 +340,24 @@ final class ImportCommand {
     RowUpload updates = upload(target, update, rejects);
     var skipped = new AtomicLong();
     try {
-      source.read(
-          row -> {
-            RepeatCheck.Action action = decide(row, maker, check, rejects);
-            if (isFillingById && action instanceof RepeatCheck.Create) {
-              upload.countMissing();
-            } else if (action instanceof RepeatCheck.Skip) {
-              upload.countExisting();
-              skipped.incrementAndGet();
-            } else if (action instanceof RepeatCheck.Create create && !call.isOn("dry-run")) {
-              upload.add(row, create.row().creation());
-            } else if (action instanceof RepeatCheck.Overwrite change && !call.isOn("dry-run")) {
-              upload.addChange(row, change.row().creation());
-            } else if (action instanceof RepeatCheck.Update found && !call.isOn("dry-run")) {
-              updates.add(row, found.row().update(found.docId()));
-            }
-            if (notes.isProgressDue()) {
-              notes.print(maker.count() + " of " + survey.rows() + " rows are read");
-            }
-          });
+      source.read(row -> {
+        RepeatCheck.Action action = decide(row, maker, check, rejects);
+        if (isFillingById && action instanceof RepeatCheck.Create) {
+          upload.countMissing();
+        } else if (action instanceof RepeatCheck.Skip) {
+          upload.countExisting();
+          skipped.incrementAndGet();
+        } else if (action instanceof RepeatCheck.Create create && !call.isOn("dry-run")) {
+          upload.add(row, create.row().creation());
+        } else if (action instanceof RepeatCheck.Overwrite change && !call.isOn("dry-run")) {
+          upload.addChange(row, change.row().creation());
+        } else if (action instanceof RepeatCheck.Update found && !call.isOn("dry-run")) {
+          updates.add(row, found.row().update(found.docId()));
+        }
+        if (notes.isProgressDue()) {
+          notes.print(maker.count() + " of " + survey.rows() + " rows are read");
+        }
+      });
       updates.flush();
       upload.flush();
     } catch (DefraException | IOException failure) {

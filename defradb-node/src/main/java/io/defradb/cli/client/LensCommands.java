@@ -63,13 +63,12 @@ final class LensCommands {
   private static void refuseUnknown(JsonNode object, Set<String> known) {
     object
         .fieldNames()
-        .forEachRemaining(
-            name -> {
-              if (!known.contains(name.toLowerCase(Locale.ROOT))) {
-                throw new CommandException(
-                    "invalid lens configuration: json: unknown field " + JsonBody.quoted(name));
-              }
-            });
+        .forEachRemaining(name -> {
+          if (!known.contains(name.toLowerCase(Locale.ROOT))) {
+            throw new CommandException(
+                "invalid lens configuration: json: unknown field " + JsonBody.quoted(name));
+          }
+        });
   }
 
   private static void set(Call call) throws IOException {

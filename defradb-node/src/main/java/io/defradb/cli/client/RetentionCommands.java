@@ -94,11 +94,8 @@ final class RetentionCommands {
     node.print(status);
     NodeCall.parse(status)
         .path("problems")
-        .forEach(
-            problem ->
-                call.console()
-                    .err()
-                    .println("Warning: " + ControlCharacters.escape(problem.asText())));
+        .forEach(problem ->
+            call.console().err().println("Warning: " + ControlCharacters.escape(problem.asText())));
   }
 
   /** Returns the keepers as JSON. The flag has also split JSON objects at their commas. */

@@ -101,10 +101,8 @@ final class SchemaCommands {
     }
     node.printTypes(answer);
     for (JsonNode left : NodeCall.parse(answer).findValues("NotApplied")) {
-      left.forEach(
-          it ->
-              call.warn(
-                  "not applied, see `schema apply`: " + ControlCharacters.escape(it.asText())));
+      left.forEach(it ->
+          call.warn("not applied, see `schema apply`: " + ControlCharacters.escape(it.asText())));
     }
   }
 

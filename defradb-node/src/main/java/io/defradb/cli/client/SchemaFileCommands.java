@@ -81,11 +81,10 @@ final class SchemaFileCommands {
     }
     plan.path("steps").forEach(step -> out.println("  " + ControlCharacters.escape(step.asText())));
     plan.path("undeclared")
-        .forEach(
-            type ->
-                out.println(
-                    "The node also has the type %1$s, which stays: declare it, or remove it with `collection drop --name %1$s`."
-                        .formatted(type.asText())));
+        .forEach(type ->
+            out.println(
+                "The node also has the type %1$s, which stays: declare it, or remove it with `collection drop --name %1$s`."
+                    .formatted(type.asText())));
     out.flush();
     if (call.isOn("dry-run") && (hasSteps || !plan.path("undeclared").isEmpty())) {
       out.println("Nothing was changed (--dry-run).");

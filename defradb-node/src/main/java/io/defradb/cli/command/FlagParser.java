@@ -92,9 +92,8 @@ final class FlagParser {
           flags.stream()
               .filter(it -> it.letter() != null && it.letter() == letter)
               .findFirst()
-              .orElseThrow(
-                  () ->
-                      new CommandException("unknown shorthand flag: '" + letter + "' in " + word));
+              .orElseThrow(() ->
+                  new CommandException("unknown shorthand flag: '" + letter + "' in " + word));
       String rest = word.substring(at + 1);
       if (rest.startsWith("=")) {
         put(flag, rest.substring(1));

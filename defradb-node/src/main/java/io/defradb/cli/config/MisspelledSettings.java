@@ -48,10 +48,8 @@ final class MisspelledSettings {
       if (name.matches() && (unknown.contains(variable) || !variable.startsWith("DEFRA_"))) {
         nearest(name.group(1))
             .filter(it -> !variables.contains(it.variable()))
-            .ifPresent(
-                it ->
-                    mistakes.add(
-                        variable + " is not a setting: did you mean " + it.variable() + "?"));
+            .ifPresent(it ->
+                mistakes.add(variable + " is not a setting: did you mean " + it.variable() + "?"));
       }
     }
     for (String key : keys) {

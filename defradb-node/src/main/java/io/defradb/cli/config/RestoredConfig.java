@@ -77,13 +77,12 @@ public final class RestoredConfig {
     Map<String, Object> other = ConfigFile.readText(otherSettings);
     return SecuritySettings.ALL.stream()
         .filter(setting -> isMoreOpen(setting, other))
-        .map(
-            setting ->
-                "%s is \"%s\" there, and \"%s\" here"
-                    .formatted(
-                        setting.key(),
-                        SecuritySettings.text(other, setting),
-                        SecuritySettings.text(saved, setting)))
+        .map(setting ->
+            "%s is \"%s\" there, and \"%s\" here"
+                .formatted(
+                    setting.key(),
+                    SecuritySettings.text(other, setting),
+                    SecuritySettings.text(saved, setting)))
         .toList();
   }
 

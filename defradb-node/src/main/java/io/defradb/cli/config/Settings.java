@@ -406,10 +406,9 @@ public final class Settings {
     SecuritySettings.ALL.stream()
         .map(Setting::key)
         .filter(repeated::contains)
-        .forEach(
-            key ->
-                mistakes.add(
-                    "config.yaml has several values for " + key + ", and only the last counts"));
+        .forEach(key ->
+            mistakes.add(
+                "config.yaml has several values for " + key + ", and only the last counts"));
     mistakes.addAll(emptySwitches());
     return mistakes;
   }
@@ -440,12 +439,11 @@ public final class Settings {
   public List<String> unstoredProtections() {
     return Stream.concat(
             SecuritySettings.PROTECTIONS.stream(), Stream.of(Setting.TLS, Setting.DURABILITY))
-        .filter(
-            it ->
-                Files.exists(configFile())
-                    && !isFromFile(it)
-                    && SecuritySettings.isDefault(fileValues(), it)
-                    && !inForce(it).equals(it.initial()))
+        .filter(it ->
+            Files.exists(configFile())
+                && !isFromFile(it)
+                && SecuritySettings.isDefault(fileValues(), it)
+                && !inForce(it).equals(it.initial()))
         .map(Setting::key)
         .toList();
   }

@@ -39,13 +39,12 @@ final class UnknownSettings {
     Set<String> knownVariables = known.stream().map(Setting::variable).collect(toSet());
     return Stream.concat(
             variables.stream()
-                .filter(
-                    name ->
-                        name.startsWith(PREFIX)
-                            && !name.equals(Settings.IDENTITY)
-                            && !name.equals(Settings.TOKEN)
-                            && !name.equals(Settings.CLIENT_CERTIFICATE)
-                            && !name.equals(Settings.JOIN))
+                .filter(name ->
+                    name.startsWith(PREFIX)
+                        && !name.equals(Settings.IDENTITY)
+                        && !name.equals(Settings.TOKEN)
+                        && !name.equals(Settings.CLIENT_CERTIFICATE)
+                        && !name.equals(Settings.JOIN))
                 .filter(name -> !name.equals(Settings.FAIL) && !name.equals(Settings.MQTT_PASSWORD))
                 .filter(name -> !name.equals(Settings.BACKUP_PASSPHRASE))
                 .filter(name -> !knownVariables.contains(name)),

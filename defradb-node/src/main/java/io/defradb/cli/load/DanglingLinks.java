@@ -43,15 +43,14 @@ public final class DanglingLinks {
       throws IOException, InterruptedException {
     var count = new AtomicLong();
     var first = new StringBuilder();
-    source.read(
-        row -> {
-          String docId = RelationKeys.docIdIn(row.values().get(column));
-          if (docId != null
-              && present.get(Digest.ofDocId(docId))[0] == 0
-              && count.getAndIncrement() == 0) {
-            first.append(row.place());
-          }
-        });
+    source.read(row -> {
+      String docId = RelationKeys.docIdIn(row.values().get(column));
+      if (docId != null
+          && present.get(Digest.ofDocId(docId))[0] == 0
+          && count.getAndIncrement() == 0) {
+        first.append(row.place());
+      }
+    });
     if (count.get() > 0) {
       notes.print(
           ("Warning: in the column %s, %s names no document of %s (rows: %s). An imported document"

@@ -91,16 +91,12 @@ final class DoubtfulCells {
   }
 
   void report(Notes notes) {
-    firsts.forEach(
-        (doubt, first) -> {
-          long more = counts.getOrDefault(doubt, 1L) - 1;
-          notes.print(
-              "Warning: in the column %s, %s%s %s."
-                  .formatted(
-                      field.name(),
-                      first,
-                      more > 0 ? " (and " + more + " more)" : "",
-                      doubt.effect));
-        });
+    firsts.forEach((doubt, first) -> {
+      long more = counts.getOrDefault(doubt, 1L) - 1;
+      notes.print(
+          "Warning: in the column %s, %s%s %s."
+              .formatted(
+                  field.name(), first, more > 0 ? " (and " + more + " more)" : "", doubt.effect));
+    });
   }
 }

@@ -42,10 +42,8 @@ public record Draft(
     Function<String, Value> ofRow = target.normalized(this::value);
     Function<String, Value> ofDocument = target.normalized(stored);
     return given.keySet().stream()
-        .filter(
-            it ->
-                !value(it).isNull()
-                    || !(target.generated().contains(it) || target.isGeneration(it)))
+        .filter(it ->
+            !value(it).isNull() || !(target.generated().contains(it) || target.isGeneration(it)))
         .filter(it -> !ofRow.apply(it).equals(ofDocument.apply(it)))
         .toList();
   }
@@ -67,12 +65,11 @@ public record Draft(
   }
 
   private void writeGiven(JsonWriter json, Predicate<String> isNullWanted) {
-    given.forEach(
-        (name, value) -> {
-          boolean isOfNode = target.generated().contains(name) || target.isGeneration(name);
-          if (!value.isNull() || (isNullWanted.test(name) && !isOfNode)) {
-            json.name(name).value(value);
-          }
-        });
+    given.forEach((name, value) -> {
+      boolean isOfNode = target.generated().contains(name) || target.isGeneration(name);
+      if (!value.isNull() || (isNullWanted.test(name) && !isOfNode)) {
+        json.name(name).value(value);
+      }
+    });
   }
 }

@@ -77,11 +77,10 @@ public final class ExportedKeys implements Closeable {
 
   /** Names the relations in which DocIDs have stayed. */
   public void report(Notes notes) {
-    missing.forEach(
-        (field, count) ->
-            notes.print(
-                "Warning: %s keeps the DocIDs of documents that are missing or hidden (%s)."
-                    .formatted(field, count)));
+    missing.forEach((field, count) ->
+        notes.print(
+            "Warning: %s keeps the DocIDs of documents that are missing or hidden (%s)."
+                .formatted(field, count)));
   }
 
   @Override

@@ -216,9 +216,8 @@ public final class FileSurvey {
     var dates = new Evidence();
     columns.values().forEach(column -> column.report(numbers, dates));
     Map<String, ColumnReader> readers = new LinkedHashMap<>();
-    columns.forEach(
-        (name, column) ->
-            readers.put(name, column.decide(numbers, dates, source.impliesDecimalPoint(), notes)));
+    columns.forEach((name, column) ->
+        readers.put(name, column.decide(numbers, dates, source.impliesDecimalPoint(), notes)));
     Target target = existing == null ? inferred(readers) : existing;
     for (String name : target.key()) {
       boolean isFilled =
@@ -277,14 +276,13 @@ public final class FileSurvey {
   }
 
   private void reportRenamed() {
-    columns.forEach(
-        (name, column) -> {
-          if (!choices.name(name).equals(column.name())) {
-            notes.print(
-                "Warning: %s is renamed to %s, also in an export for mongoimport."
-                    .formatted(Notes.excerpt(name), column.name()));
-          }
-        });
+    columns.forEach((name, column) -> {
+      if (!choices.name(name).equals(column.name())) {
+        notes.print(
+            "Warning: %s is renamed to %s, also in an export for mongoimport."
+                .formatted(Notes.excerpt(name), column.name()));
+      }
+    });
   }
 
   /** Returns whether a value maps row numbers to cells, as pandas writes a column by default. */
@@ -311,27 +309,25 @@ public final class FileSurvey {
               || TABLE_MEMBERS.contains(row.values().keySet());
     }
     row.values()
-        .forEach(
-            (name, value) -> {
-              ColumnSurvey column = column(name);
-              if (column != null) {
-                column.add(row.line(), value);
-                isMongo =
-                    isMongo || (value instanceof ExtendedJson extended && extended.isConverted());
-                if (firstReordered == null
-                    && value instanceof ExtendedJson extended
-                    && extended.isReordered()) {
-                  firstReordered = column.name() + " in " + row.place();
-                }
-                if (existing != null && existing.relations().containsKey(column.name())) {
-                  if (RelationKeys.isKey(value)) {
-                    relationsByKey.add(column.name());
-                  } else if (RelationKeys.docIdIn(value) != null) {
-                    relationsByDocId.add(column.name());
-                  }
-                }
+        .forEach((name, value) -> {
+          ColumnSurvey column = column(name);
+          if (column != null) {
+            column.add(row.line(), value);
+            isMongo = isMongo || (value instanceof ExtendedJson extended && extended.isConverted());
+            if (firstReordered == null
+                && value instanceof ExtendedJson extended
+                && extended.isReordered()) {
+              firstReordered = column.name() + " in " + row.place();
+            }
+            if (existing != null && existing.relations().containsKey(column.name())) {
+              if (RelationKeys.isKey(value)) {
+                relationsByKey.add(column.name());
+              } else if (RelationKeys.docIdIn(value) != null) {
+                relationsByDocId.add(column.name());
               }
-            });
+            }
+          }
+        });
     if (notes.isProgressDue()) {
       notes.print(rows + (rows == 1 ? " row is checked" : " rows are checked"));
     }
@@ -426,13 +422,11 @@ public final class FileSurvey {
     Stream.concat(choices.types().keySet().stream(), choices.key().stream())
         .filter(name -> !columnsByField.containsKey(name))
         .findFirst()
-        .ifPresent(
-            name -> {
-              throw new CommandException(
-                  "--types or --key names %s, but the fields are: %s"
-                      .formatted(
-                          name, String.join(", ", fields.stream().map(Field::name).toList())));
-            });
+        .ifPresent(name -> {
+          throw new CommandException(
+              "--types or --key names %s, but the fields are: %s"
+                  .formatted(name, String.join(", ", fields.stream().map(Field::name).toList())));
+        });
     if ((isMongo || seemsMongo) && !columnsByField.containsKey(MongoTypes.FIELD.name())) {
       fields.add(MongoTypes.FIELD);
     }

@@ -79,20 +79,19 @@ public final class RelationKeys implements Closeable {
     }
     try (var present = new DiskMap(1, survey.rows())) {
       stored.read(name, document -> present.put(Digest.ofDocId(document.docId()), 1));
-      source.read(
-          row -> {
-            for (Map.Entry<String, ColumnReader> column : survey.readers().entrySet()) {
-              Field field = column.getValue().field();
-              Target other = related.get(field.name());
-              if (other != null
-                  && other.name().equals(name)
-                  && isMissing(field, row.values().get(column.getKey()), present)) {
-                notes.print(
-                    "Warning: %s in %s names a rejected row, and finds no document until it is imported."
-                        .formatted(field.name(), row.place()));
-              }
-            }
-          });
+      source.read(row -> {
+        for (Map.Entry<String, ColumnReader> column : survey.readers().entrySet()) {
+          Field field = column.getValue().field();
+          Target other = related.get(field.name());
+          if (other != null
+              && other.name().equals(name)
+              && isMissing(field, row.values().get(column.getKey()), present)) {
+            notes.print(
+                "Warning: %s in %s names a rejected row, and finds no document until it is imported."
+                    .formatted(field.name(), row.place()));
+          }
+        }
+      });
     }
   }
 
@@ -118,14 +117,13 @@ public final class RelationKeys implements Closeable {
     try {
       survey
           .readers()
-          .forEach(
-              (column, reader) -> {
-                if (target.key().contains(reader.field().name())) {
-                  values.put(
-                      reader.field().name(),
-                      target.storable(reader.field(), reader.read(row.values().get(column))));
-                }
-              });
+          .forEach((column, reader) -> {
+            if (target.key().contains(reader.field().name())) {
+              values.put(
+                  reader.field().name(),
+                  target.storable(reader.field(), reader.read(row.values().get(column))));
+            }
+          });
     } catch (DefraException invalidKey) {
       return; // the rows that refer to this row are rejected
     }

@@ -79,14 +79,13 @@ final class RewrittenCodes implements Closeable {
   }
 
   void report(Notes notes) {
-    examples.forEach(
-        (field, example) ->
-            notes.print(
-                ("Warning: in the column %s, %s in another notation (documents: %s). "
-                        + (decimals.contains(field)
-                            ? "It counts as the same row; a String field keeps such codes apart."
-                            : "It counts as another value, so it can double a row or overwrite a code."))
-                    .formatted(field, example, counts.get(field))));
+    examples.forEach((field, example) ->
+        notes.print(
+            ("Warning: in the column %s, %s in another notation (documents: %s). "
+                    + (decimals.contains(field)
+                        ? "It counts as the same row; a String field keeps such codes apart."
+                        : "It counts as another value, so it can double a row or overwrite a code."))
+                .formatted(field, example, counts.get(field))));
   }
 
   private static Digest plain(String field, String code) {

@@ -165,11 +165,10 @@ public record Target(
     String wanted = FieldNames.comparable(column);
     List<Field> similar =
         fields.stream()
-            .filter(
-                field ->
-                    FieldNames.comparable(field.name()).equals(wanted)
-                        || (field.kind() == FieldKind.ID
-                            && FieldNames.comparable(field.name()).equals(wanted + "id")))
+            .filter(field ->
+                FieldNames.comparable(field.name()).equals(wanted)
+                    || (field.kind() == FieldKind.ID
+                        && FieldNames.comparable(field.name()).equals(wanted + "id")))
             .toList();
     if (similar.size() > 1) {
       similar =

@@ -32,9 +32,8 @@ record CollectionCommitMove(
       if (collection.isActive() && heads != null && !heads.equals(here.get(collection.name()))) {
         transfer
             .fetch(collection, Map.of("", heads))
-            .forEach(
-                (chain, problem) ->
-                    findings.differs(collection.name(), "the collection's own commits", problem));
+            .forEach((chain, problem) ->
+                findings.differs(collection.name(), "the collection's own commits", problem));
       }
     }
   }
@@ -47,16 +46,12 @@ record CollectionCommitMove(
       String versionId = commit.path("schemaVersionId").asText();
       collections.stream()
           .filter(version -> version.versionId().equals(versionId))
-          .flatMap(
-              version ->
-                  collections.stream()
-                      .filter(it -> it.collectionId().equals(version.collectionId()))
-                      .filter(CollectionInfo::isActive))
-          .forEach(
-              active ->
-                  heads
-                      .computeIfAbsent(active.name(), name -> new ArrayList<>())
-                      .add(Head.of(commit)));
+          .flatMap(version ->
+              collections.stream()
+                  .filter(it -> it.collectionId().equals(version.collectionId()))
+                  .filter(CollectionInfo::isActive))
+          .forEach(active ->
+              heads.computeIfAbsent(active.name(), name -> new ArrayList<>()).add(Head.of(commit)));
     }
     heads.values().forEach(chain -> chain.sort(Comparator.comparing(Head::cid)));
     return heads;

@@ -42,14 +42,13 @@ final class Findings {
   void print(PrintStream out) {
     if (!differences.isEmpty()) {
       out.println("Differences on the new node:");
-      differences.forEach(
-          (reason, group) -> {
-            out.println("  " + reason + " (" + group.count + ")");
-            group.examples.forEach(example -> out.println("    " + example));
-            if (group.count > group.examples.size()) {
-              out.println("    …");
-            }
-          });
+      differences.forEach((reason, group) -> {
+        out.println("  " + reason + " (" + group.count + ")");
+        group.examples.forEach(example -> out.println("    " + example));
+        if (group.count > group.examples.size()) {
+          out.println("    …");
+        }
+      });
     }
     if (!notes.isEmpty()) {
       out.println("Steps left for you:");

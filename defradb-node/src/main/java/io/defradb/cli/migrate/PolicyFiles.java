@@ -26,13 +26,12 @@ final class PolicyFiles {
   /** Adds the policies that the definitions name, under the same IDs. */
   void add(NodeApi target, JsonNode definitions) {
     Set<String> ids = new LinkedHashSet<>();
-    definitions.forEach(
-        definition -> {
-          String id = definition.at("/version/Policy/ID").asText("");
-          if (!id.isEmpty()) {
-            ids.add(id);
-          }
-        });
+    definitions.forEach(definition -> {
+      String id = definition.at("/version/Policy/ID").asText("");
+      if (!id.isEmpty()) {
+        ids.add(id);
+      }
+    });
     var parser = new PolicyText();
     List<Known> known = new ArrayList<>();
     for (String id : ids) {

@@ -183,18 +183,17 @@ public final class StartCommand {
    * configures the JVM to do so; this is for nodes that were started without it.
    */
   private static void endWithoutMemory(PrintStream err) {
-    Thread.setDefaultUncaughtExceptionHandler(
-        (thread, failure) -> {
-          if (!(failure instanceof OutOfMemoryError)) {
-            failure.printStackTrace(err);
-            return;
-          }
-          try {
-            err.println("Error: out of memory, stopping the node: " + failure.getMessage());
-          } finally {
-            Runtime.getRuntime().halt(NO_MEMORY_EXIT_CODE);
-          }
-        });
+    Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
+      if (!(failure instanceof OutOfMemoryError)) {
+        failure.printStackTrace(err);
+        return;
+      }
+      try {
+        err.println("Error: out of memory, stopping the node: " + failure.getMessage());
+      } finally {
+        Runtime.getRuntime().halt(NO_MEMORY_EXIT_CODE);
+      }
+    });
   }
 
   /** Returns the folder of the unpacked native libraries; {@code null} = none. */

@@ -96,13 +96,12 @@ final class AuthorityConnector extends GenericAcmeProvider {
   /** Limits the time for reading a body, because the client's timeout ends with the headers. */
   private static void closeLater(InputStream body) {
     CompletableFuture.delayedExecutor(REQUEST_MAX.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
-        .execute(
-            () -> {
-              try {
-                body.close();
-              } catch (IOException broken) {
-                // The reader of the body reports the failure.
-              }
-            });
+        .execute(() -> {
+          try {
+            body.close();
+          } catch (IOException broken) {
+            // The reader of the body reports the failure.
+          }
+        });
   }
 }

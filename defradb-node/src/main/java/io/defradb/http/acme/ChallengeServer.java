@@ -84,11 +84,10 @@ final class ChallengeServer implements AutoCloseable {
       var timeout = loop.schedule(() -> channel.close(), CONNECTION_SECONDS_MAX, TimeUnit.SECONDS);
       channel
           .closeFuture()
-          .addListener(
-              closed -> {
-                timeout.cancel(false);
-                connections.remove(channel);
-              });
+          .addListener(closed -> {
+            timeout.cancel(false);
+            connections.remove(channel);
+          });
       channel.pipeline().addLast(new HttpServerCodec(), new Responder());
     }
   }

@@ -45,11 +45,10 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
     displaceable.put(channel, clock);
     channel
         .closeFuture()
-        .addListener(
-            closed -> {
-              displaceable.remove(channel);
-              stats.addConnections(-1);
-            });
+        .addListener(closed -> {
+          displaceable.remove(channel);
+          stats.addConnections(-1);
+        });
   }
 
   private boolean displaceOne() {
@@ -60,12 +59,11 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
     }
     channel
         .eventLoop()
-        .execute(
-            () -> {
-              if (!clock.closeIfIdle(channel) && channel.isOpen()) {
-                displaceable.put(channel, clock);
-              }
-            });
+        .execute(() -> {
+          if (!clock.closeIfIdle(channel) && channel.isOpen()) {
+            displaceable.put(channel, clock);
+          }
+        });
     return true;
   }
 

@@ -30,13 +30,12 @@ final class RejectedCertificates {
       try {
         server
             .workers()
-            .execute(
-                () -> {
-                  Auditor.Entry entry = server.served().get().httpApi().auditor().begin(summary);
-                  entry.noteFailedLogin(
-                      "the client certificate is expired, or not of a trusted authority");
-                  entry.end(new Response.Empty(403));
-                });
+            .execute(() -> {
+              Auditor.Entry entry = server.served().get().httpApi().auditor().begin(summary);
+              entry.noteFailedLogin(
+                  "the client certificate is expired, or not of a trusted authority");
+              entry.end(new Response.Empty(403));
+            });
       } catch (RejectedExecutionException overloaded) {
         // The audit log limits the lines of rejections anyway.
       }

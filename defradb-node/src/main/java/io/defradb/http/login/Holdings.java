@@ -21,13 +21,12 @@ public record Holdings(LoginStore store, Transaction transaction) {
   public SortedMap<String, List<String>> nodeActors() {
     return transaction
         .nodeAccess()
-        .actors(
-            prefix -> {
-              List<byte[]> keys = new ArrayList<>();
-              new SnapshotAccessStore(transaction.local())
-                  .forEach(prefix, (key, value) -> keys.add(key));
-              return keys;
-            });
+        .actors(prefix -> {
+          List<byte[]> keys = new ArrayList<>();
+          new SnapshotAccessStore(transaction.local())
+              .forEach(prefix, (key, value) -> keys.add(key));
+          return keys;
+        });
   }
 
   /**

@@ -22,9 +22,8 @@ public record KeyRecipients(LocalState local) {
   public Optional<String> warning(String principal) {
     return RECIPIENTS
         .get(local, principal)
-        .map(
-            any ->
-                principal
-                    + " has received the node's keys in a backup, and can act as the node until you replace its node-identity-key");
+        .map(any ->
+            principal
+                + " has received the node's keys in a backup, and can act as the node until you replace its node-identity-key");
   }
 }

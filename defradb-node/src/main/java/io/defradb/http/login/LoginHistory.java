@@ -54,12 +54,11 @@ record LoginHistory(LocalState local) {
     Map<String, List<byte[]>> values = new HashMap<>();
     CHANGES
         .all(local)
-        .forEach(
-            (key, before) -> {
-              if (key.getKey().isAfter(time)) {
-                values.computeIfAbsent(key.getValue(), any -> new ArrayList<>()).add(before);
-              }
-            });
+        .forEach((key, before) -> {
+          if (key.getKey().isAfter(time)) {
+            values.computeIfAbsent(key.getValue(), any -> new ArrayList<>()).add(before);
+          }
+        });
     return values;
   }
 }

@@ -151,11 +151,8 @@ public record LoginStore(LocalState local, Map<String, Role> fleetRoles, Instant
   public Map<String, Set<String>> holders() {
     Map<String, Set<String>> holders = byPrincipal(GRANT);
     keys()
-        .forEach(
-            key ->
-                holders
-                    .computeIfAbsent(key.principal(), any -> new TreeSet<>())
-                    .addAll(key.roles()));
+        .forEach(key ->
+            holders.computeIfAbsent(key.principal(), any -> new TreeSet<>()).addAll(key.roles()));
     return holders;
   }
 

@@ -45,12 +45,11 @@ public final class RestoredLogins {
     boolean isKnown = history.reaches(time);
     Map<String, List<byte[]>> earlier = history.valuesSince(time);
     store.keys().stream().filter(key -> key.created().isAfter(time)).forEach(this::revoke);
-    earlier.forEach(
-        (record, values) ->
-            limit(
-                record.substring(0, 1),
-                record.substring(1),
-                values.get(0).length == 0 ? null : values.get(0)));
+    earlier.forEach((record, values) ->
+        limit(
+            record.substring(0, 1),
+            record.substring(1),
+            values.get(0).length == 0 ? null : values.get(0)));
     endRelations(
         (relation, actor) -> node.relationsOf(actor).getOrDefault(relation, time).isAfter(time));
     return isKnown;
@@ -80,19 +79,15 @@ public final class RestoredLogins {
             store.byPrincipal(LoginStore.GRANT).keySet(),
             LoginStore.BLOCKED,
             later.blocked().keySet())
-        .forEach(
-            (kind, names) ->
-                names.forEach(
-                    name ->
-                        limitOlderPart(
-                            kind, name, later.get(kind, name), changedSince.get(kind + name))));
+        .forEach((kind, names) ->
+            names.forEach(name ->
+                limitOlderPart(kind, name, later.get(kind, name), changedSince.get(kind + name))));
     if (newer.nodeAccess().owner() != null) {
-      endRelations(
-          (relation, actor) ->
-              !newer.nodeAccess().relationsOf(actor).containsKey(relation)
-                  && !node.relationsOf(actor)
-                      .getOrDefault(relation, grantedUntil)
-                      .isAfter(grantedUntil));
+      endRelations((relation, actor) ->
+          !newer.nodeAccess().relationsOf(actor).containsKey(relation)
+              && !node.relationsOf(actor)
+                  .getOrDefault(relation, grantedUntil)
+                  .isAfter(grantedUntil));
     }
   }
 
@@ -221,14 +216,13 @@ public final class RestoredLogins {
   private void endRelations(BiPredicate<String, String> hasEnded) {
     holdings
         .nodeActors()
-        .forEach(
-            (relation, actors) -> {
-              for (String actor : actors) {
-                if (!relation.equals("owner") && hasEnded.test(relation, actor)) {
-                  node.end(relation, actor);
-                  ended.add("the relationship " + relation + " of " + actor);
-                }
-              }
-            });
+        .forEach((relation, actors) -> {
+          for (String actor : actors) {
+            if (!relation.equals("owner") && hasEnded.test(relation, actor)) {
+              node.end(relation, actor);
+              ended.add("the relationship " + relation + " of " + actor);
+            }
+          }
+        });
   }
 }

@@ -53,19 +53,16 @@ class AcmeNodeTest {
         root = root(pebble);
         programs.start("node", "", command(pebble));
         await()
-            .untilAsserted(
-                () ->
-                    assertThat(programs.read("node.err"))
-                        .contains("https://127.0.0.1:" + httpPort));
+            .untilAsserted(() ->
+                assertThat(programs.read("node.err")).contains("https://127.0.0.1:" + httpPort));
         try (SSLSocket lasting = connect(httpPort)) {
           X509Certificate first = served(httpPort, root);
           await()
               .atMost(PATIENCE)
-              .until(
-                  () -> {
-                    assertHealthy(lasting);
-                    return !served(httpPort, root).equals(first);
-                  });
+              .until(() -> {
+                assertHealthy(lasting);
+                return !served(httpPort, root).equals(first);
+              });
           assertHealthy(lasting);
           assertThat(served(webSocketPort, root).getNotAfter()).isAfter(first.getNotAfter());
         }

@@ -19,13 +19,12 @@ class FailedLoginsTest {
   private final FailedLogins failures = new FailedLogins(() -> now);
 
   private Throwable fail(String address) {
-    return catchThrowable(
-        () ->
-            failures.check(
-                InetAddress.getByName(address),
-                () -> {
-                  throw Login.wrong();
-                }));
+    return catchThrowable(() ->
+        failures.check(
+            InetAddress.getByName(address),
+            () -> {
+              throw Login.wrong();
+            }));
   }
 
   private void failTwentyTimes(String address) {

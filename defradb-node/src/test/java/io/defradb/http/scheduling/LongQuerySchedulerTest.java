@@ -47,11 +47,10 @@ class LongQuerySchedulerTest {
 
   private void enter(String name) {
     int before = queries.get();
-    threads.execute(
-        () -> {
-          turns.enter(ANONYMOUS, () -> {});
-          entered.add(name);
-        });
+    threads.execute(() -> {
+      turns.enter(ANONYMOUS, () -> {});
+      entered.add(name);
+    });
     await().until(() -> queries.get() == before + 1);
   }
 
@@ -74,11 +73,10 @@ class LongQuerySchedulerTest {
     await().until(() -> entered.size() == 2);
     turns.noteShortRequest();
     var looks = new AtomicInteger();
-    threads.execute(
-        () -> {
-          turns.pass(looks::incrementAndGet);
-          entered.add("a again");
-        });
+    threads.execute(() -> {
+      turns.pass(looks::incrementAndGet);
+      entered.add("a again");
+    });
     await().until(() -> looks.get() >= 3);
     assertThat(entered).hasSize(2);
     nanos.addAndGet(Duration.ofSeconds(1).toNanos());
@@ -91,18 +89,17 @@ class LongQuerySchedulerTest {
     enter("b");
     await().until(() -> entered.size() == 2);
     var isLeft = new AtomicInteger();
-    threads.execute(
-        () -> {
-          try {
-            turns.enter(
-                ANONYMOUS,
-                () -> {
-                  throw new IllegalStateException("left");
-                });
-          } catch (IllegalStateException left) {
-            isLeft.incrementAndGet();
-          }
-        });
+    threads.execute(() -> {
+      try {
+        turns.enter(
+            ANONYMOUS,
+            () -> {
+              throw new IllegalStateException("left");
+            });
+      } catch (IllegalStateException left) {
+        isLeft.incrementAndGet();
+      }
+    });
     await().until(() -> isLeft.get() == 1);
     assertThat(queries).hasValue(2);
   }

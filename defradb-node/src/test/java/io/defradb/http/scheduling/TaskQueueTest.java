@@ -105,14 +105,13 @@ class TaskQueueTest {
     var ran = new AtomicLong();
     var offering = Executors.newFixedThreadPool(3);
     for (int i = 0; i < 3; i++) {
-      offering.execute(
-          () -> {
-            for (int n = 0; n < 50_000; n++) {
-              if (Workers.offer(pool, ran::incrementAndGet)) {
-                taken.incrementAndGet();
-              }
-            }
-          });
+      offering.execute(() -> {
+        for (int n = 0; n < 50_000; n++) {
+          if (Workers.offer(pool, ran::incrementAndGet)) {
+            taken.incrementAndGet();
+          }
+        }
+      });
     }
     offering.shutdown();
     assertThat(offering.awaitTermination(60, TimeUnit.SECONDS)).isTrue();

@@ -175,16 +175,15 @@ class FieldNonInterferenceTest {
     for (Map.Entry<String, JsonNode> path : paths.properties()) {
       path.getValue()
           .fieldNames()
-          .forEachRemaining(
-              method -> {
-                String operation = method.toUpperCase(Locale.ROOT) + " " + path.getKey();
-                all.addAll(
-                    Collections.nCopies(
-                        operation.endsWith("/graphql")
-                            ? 100
-                            : FREQUENT.matcher(operation).matches() ? 10 : 1,
-                        operation));
-              });
+          .forEachRemaining(method -> {
+            String operation = method.toUpperCase(Locale.ROOT) + " " + path.getKey();
+            all.addAll(
+                Collections.nCopies(
+                    operation.endsWith("/graphql")
+                        ? 100
+                        : FREQUENT.matcher(operation).matches() ? 10 : 1,
+                    operation));
+          });
     }
     assertThat(all.remove("POST /purge")).isTrue();
     return all;
@@ -199,12 +198,11 @@ class FieldNonInterferenceTest {
       cids.add(entry.get("cid").asText());
       entry
           .get("fieldBlocks")
-          .forEach(
-              block -> {
-                if (block.get("name").asText().equals("salary")) {
-                  cids.add(block.get("cid").asText());
-                }
-              });
+          .forEach(block -> {
+            if (block.get("name").asText().equals("salary")) {
+              cids.add(block.get("cid").asText());
+            }
+          });
     }
     return cids;
   }

@@ -327,11 +327,10 @@ final class RandomHistory {
         .ok();
     await()
         .atMost(Duration.ofMinutes(1))
-        .until(
-            () ->
-                !node.graphql(node.owner, "{" + type + "{n}}")
-                    .findValuesAsText("n")
-                    .contains(document[2]));
+        .until(() ->
+            !node.graphql(node.owner, "{" + type + "{n}}")
+                .findValuesAsText("n")
+                .contains(document[2]));
     node.cli.run("client retention delete -c " + type).ok();
     forget("\\w+ " + type + " " + document[2] + "( .*)?");
     return "evict " + type;
@@ -379,10 +378,8 @@ final class RandomHistory {
               .formatted(type, row.get("n"), row.get("text").asText(), row.get("sum")));
       fields.stream()
           .filter(row::hasNonNull)
-          .forEach(
-              field ->
-                  facts.add(
-                      "value %s %s %s %s".formatted(type, row.get("n"), field, row.get(field))));
+          .forEach(field ->
+              facts.add("value %s %s %s %s".formatted(type, row.get("n"), field, row.get(field))));
     }
     node.graphql(node.token(READER), query)
         .get("data")

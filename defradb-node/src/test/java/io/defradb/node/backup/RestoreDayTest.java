@@ -70,11 +70,10 @@ class RestoreDayTest {
         .ok();
 
     assertThat(List.of("new", "open"))
-        .allSatisfy(
-            root ->
-                assertThat(folder.resolve(root + "/config.yaml"))
-                    .content()
-                    .contains("require-auth: true", "file: audit.jsonl", "type: local"));
+        .allSatisfy(root ->
+            assertThat(folder.resolve(root + "/config.yaml"))
+                .content()
+                .contains("require-auth: true", "file: audit.jsonl", "type: local"));
     assertThat(folder.resolve("new/config.yaml")).content().contains("mqtt:");
   }
 

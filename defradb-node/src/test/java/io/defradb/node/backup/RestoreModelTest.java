@@ -122,27 +122,25 @@ class RestoreModelTest {
     try (var node = new ClosedNode(root)) {
       Set<String> found = RandomHistory.observe(node);
       assertThat(IntStream.rangeClosed(first, last).boxed())
-          .anySatisfy(
-              point -> {
-                Set<String> required = new TreeSet<>(steps.get(point).facts());
-                Set<String> allowed = new TreeSet<>(required);
-                for (Step step : steps.subList(point + 1, steps.size())) {
-                  Predicate<String> hasEnded =
-                      fact ->
-                          step.ended().stream().anyMatch(it -> (fact + " ").startsWith(it + " "));
-                  steps.get(point).facts().stream()
-                      .filter(step.facts()::contains)
-                      .forEach(allowed::add);
-                  required.removeIf(hasEnded);
-                  allowed.removeIf(hasEnded);
-                }
-                assertThat(required.stream().filter(it -> !found.contains(it)))
-                    .as("missing in %s", root.getFileName())
-                    .isEmpty();
-                assertThat(found.stream().filter(it -> !allowed.contains(it)))
-                    .as("surplus in %s", root.getFileName())
-                    .isEmpty();
-              });
+          .anySatisfy(point -> {
+            Set<String> required = new TreeSet<>(steps.get(point).facts());
+            Set<String> allowed = new TreeSet<>(required);
+            for (Step step : steps.subList(point + 1, steps.size())) {
+              Predicate<String> hasEnded =
+                  fact -> step.ended().stream().anyMatch(it -> (fact + " ").startsWith(it + " "));
+              steps.get(point).facts().stream()
+                  .filter(step.facts()::contains)
+                  .forEach(allowed::add);
+              required.removeIf(hasEnded);
+              allowed.removeIf(hasEnded);
+            }
+            assertThat(required.stream().filter(it -> !found.contains(it)))
+                .as("missing in %s", root.getFileName())
+                .isEmpty();
+            assertThat(found.stream().filter(it -> !allowed.contains(it)))
+                .as("surplus in %s", root.getFileName())
+                .isEmpty();
+          });
       repeatUndone(node, steps.subList(last + 1, steps.size()), last + 1, found);
       node.cli.run("verify --url " + node.node.url()).ok();
     }

@@ -229,20 +229,19 @@ class S3BackupTest {
     await()
         .atMost(Duration.ofMinutes(2))
         .ignoreExceptions()
-        .until(
-            () -> {
-              client
-                  .path(name)
-                  .header("x-amz-bucket-object-lock-enabled", String.valueOf(hasLocks))
-                  .method(HttpMethod.PUT)
-                  .response();
-              return client
-                  .path(name + "/probe")
-                  .method(HttpMethod.PUT)
-                  .requestBody(new byte[10_000])
-                  .response()
-                  .isOk();
-            });
+        .until(() -> {
+          client
+              .path(name)
+              .header("x-amz-bucket-object-lock-enabled", String.valueOf(hasLocks))
+              .method(HttpMethod.PUT)
+              .response();
+          return client
+              .path(name + "/probe")
+              .method(HttpMethod.PUT)
+              .requestBody(new byte[10_000])
+              .response()
+              .isOk();
+        });
   }
 
   @Test

@@ -94,10 +94,9 @@ class EmbeddedSyncTest {
   void givenNoHub_whenDocumentsChange_thenTheyArePendingUntilItStarts() throws Exception {
     Sync sync = toHub().pushAndPull("Note").start();
     var last = new AtomicReference<SyncStatus>();
-    sync.onStatus(
-        status -> {
-          throw new IllegalStateException("a faulty listener");
-        });
+    sync.onStatus(status -> {
+      throw new IllegalStateException("a faulty listener");
+    });
     sync.onStatus(last::set);
     device.collection("Note").update(create("a", "north"), Map.of("likes", 1));
     create("b", "north");
@@ -260,14 +259,13 @@ class EmbeddedSyncTest {
     assertThat(hub.send("POST", "/p2p/compare", info + "}").toString())
         .contains("does not have the collection")
         .doesNotContain(docId);
-    assertThatThrownBy(
-            () ->
-                hub.send(
-                    "POST",
-                    "/p2p/documents/sync",
-                    "{\"collectionName\": \"Note\", \"docIDs\": [\""
-                        + docId
-                        + "\"], \"timeout\": \"300ms\"}"))
+    assertThatThrownBy(() ->
+            hub.send(
+                "POST",
+                "/p2p/documents/sync",
+                "{\"collectionName\": \"Note\", \"docIDs\": [\""
+                    + docId
+                    + "\"], \"timeout\": \"300ms\"}"))
         .hasMessageContaining("timeout");
     assertThat(texts(device)).containsExactly("private");
     assertThat(hub.texts()).containsExactly("foreign");

@@ -216,13 +216,12 @@ class ObjectConflictsTest {
     edit(expected, 4);
     await()
         .atMost(WAIT)
-        .until(
-            () -> {
-              for (Sync sync : syncs) {
-                sync.awaitSynced(WAIT);
-              }
-              return syncs.stream().map(it -> it.digest("Trip")).distinct().count() == 1;
-            });
+        .until(() -> {
+          for (Sync sync : syncs) {
+            sync.awaitSynced(WAIT);
+          }
+          return syncs.stream().map(it -> it.digest("Trip")).distinct().count() == 1;
+        });
 
     for (int device = 0; device < 3; device++) {
       for (Trip trip : expected.values()) {

@@ -261,15 +261,14 @@ class SyncedObjectsTest {
   void givenARemoteUpdate_whenTheNodeRestartsInBetween_thenItFailsAndWritesNothing() {
     Task task = remote.save(new Task("a", "open", null));
 
-    assertThatThrownBy(
-            () ->
-                remote.update(
-                    "a",
-                    stored -> {
-                      hub.close();
-                      assertThatCode(hub::start).doesNotThrowAnyException();
-                      return new Task("a", "passed", null);
-                    }))
+    assertThatThrownBy(() ->
+            remote.update(
+                "a",
+                stored -> {
+                  hub.close();
+                  assertThatCode(hub::start).doesNotThrowAnyException();
+                  return new Task("a", "passed", null);
+                }))
         .isInstanceOf(DefraException.class)
         .hasMessageContaining("transaction");
 

@@ -36,15 +36,14 @@ final class BreakingRelay implements AutoCloseable {
   private BreakingRelay(int nodePort, String trigger, BooleanSupplier interruption)
       throws IOException {
     this.interruption = interruption;
-    start(
-        () -> {
-          while (true) {
-            Socket client = server.accept();
-            var node = new Socket(InetAddress.getLoopbackAddress(), nodePort);
-            start(() -> client.getInputStream().transferTo(node.getOutputStream()));
-            start(() -> relayResponses(node, client, trigger));
-          }
-        });
+    start(() -> {
+      while (true) {
+        Socket client = server.accept();
+        var node = new Socket(InetAddress.getLoopbackAddress(), nodePort);
+        start(() -> client.getInputStream().transferTo(node.getOutputStream()));
+        start(() -> relayResponses(node, client, trigger));
+      }
+    });
   }
 
   int port() {
@@ -77,14 +76,13 @@ final class BreakingRelay implements AutoCloseable {
 
   private static void start(Transfer transfer) {
     var thread =
-        new Thread(
-            () -> {
-              try {
-                transfer.run();
-              } catch (IOException closed) {
-                // A closed socket ends its transfer.
-              }
-            });
+        new Thread(() -> {
+          try {
+            transfer.run();
+          } catch (IOException closed) {
+            // A closed socket ends its transfer.
+          }
+        });
     thread.setDaemon(true);
     thread.start();
   }

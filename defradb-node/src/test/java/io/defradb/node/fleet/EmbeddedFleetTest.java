@@ -302,11 +302,10 @@ class EmbeddedFleetTest {
             "has expired",
             invite("hub-b", "hub", Duration.ofHours(1)).token(),
             "is for a hub")
-        .forEach(
-            (token, cause) ->
-                assertThatThrownBy(() -> device.sync().join(token).start().awaitSynced(PATIENCE))
-                    .hasMessageContaining(cause)
-                    .hasMessageNotContaining(token));
+        .forEach((token, cause) ->
+            assertThatThrownBy(() -> device.sync().join(token).start().awaitSynced(PATIENCE))
+                .hasMessageContaining(cause)
+                .hasMessageNotContaining(token));
 
     assertThatThrownBy(() -> device.sync().start()).hasMessageContaining("needs a peer");
     device.sync().join(token("pump")).start().awaitSynced(PATIENCE);

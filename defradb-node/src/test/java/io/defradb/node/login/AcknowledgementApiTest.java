@@ -43,10 +43,8 @@ class AcknowledgementApiTest {
 
       assertThat(owner.ok("GET", "/p2p/account", "").get("lost").asLong()).isZero();
       assertThat(node.audit())
-          .filteredOn(
-              line ->
-                  line.path("path").asText().endsWith("/acknowledge")
-                      && line.path("ok").asBoolean())
+          .filteredOn(line ->
+              line.path("path").asText().endsWith("/acknowledge") && line.path("ok").asBoolean())
           .extracting(line -> line.at("/details/entries"))
           .containsExactly(grown.get("id"));
     }

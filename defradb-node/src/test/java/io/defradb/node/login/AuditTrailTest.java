@@ -80,10 +80,8 @@ class AuditTrailTest {
                   + "','name':'shop','principal':'did:apikey:shop','roles':'clerk'},'status':200,'ok':true}");
       assertThat(lines)
           .filteredOn(line -> line.get("event").asText().equals("write"))
-          .allSatisfy(
-              line ->
-                  assertThat(line.toString())
-                      .contains("did:apikey:shop", "\"written\":[\"Book\"]"));
+          .allSatisfy(line ->
+              assertThat(line.toString()).contains("did:apikey:shop", "\"written\":[\"Book\"]"));
       assertThat(lines.get(lines.size() - 1).get("ok").asBoolean())
           .as("the drop of a collection with documents")
           .isFalse();

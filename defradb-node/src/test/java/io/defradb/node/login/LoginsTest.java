@@ -94,9 +94,8 @@ class LoginsTest {
     }
     Awaitility.await()
         .atMost(Duration.ofMinutes(1))
-        .until(
-            () ->
-                owner.withToken(key).call("GET", BOOKS, "").body().contains("the API key expired"));
+        .until(() ->
+            owner.withToken(key).call("GET", BOOKS, "").body().contains("the API key expired"));
   }
 
   @Test
@@ -127,11 +126,11 @@ class LoginsTest {
         .fleet()
         .apply(
             """
-        name: plants
-        schema: "type Reading { value: Int } type Wage { value: Int }"
-        roles:
-          analyst: {read: [Reading]}
-        """,
+            name: plants
+            schema: "type Reading { value: Int } type Wage { value: Int }"
+            roles:
+              analyst: {read: [Reading]}
+            """,
             0,
             Principal.NODE);
     Caller analyst = node.login(Kind.OIDC, "ann", "analyst", "unknown");

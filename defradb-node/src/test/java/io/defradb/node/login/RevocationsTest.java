@@ -215,10 +215,8 @@ class RevocationsTest {
     assertThat(node.audit())
         .filteredOn(line -> line.get("event").asText().equals("denied"))
         .hasSize(4)
-        .allSatisfy(
-            line ->
-                assertThat(line.toString())
-                    .contains("Book/" + book, ApiKey.idOf(bob), "\"ok\":false"));
+        .allSatisfy(line ->
+            assertThat(line.toString()).contains("Book/" + book, ApiKey.idOf(bob), "\"ok\":false"));
   }
 
   @Test
@@ -228,11 +226,10 @@ class RevocationsTest {
     assertThat(node.audit())
         .filteredOn(line -> line.path("path").asText().contains("api-keys"))
         .hasSize(2)
-        .allSatisfy(
-            line ->
-                assertThat(line.get("details").toString())
-                    .contains(BOB, ApiKey.idOf(bob))
-                    .doesNotContain(bob));
+        .allSatisfy(line ->
+            assertThat(line.get("details").toString())
+                .contains(BOB, ApiKey.idOf(bob))
+                .doesNotContain(bob));
   }
 
   @Test

@@ -57,12 +57,11 @@ class ObjectTransactionsTest extends ObjectStoreTests {
     var receipts = store.collection(Receipt.class);
     Consumer<Runnable> book =
         meanwhile ->
-            store.inTransaction(
-                any -> {
-                  boolean isFree = receipts.count() == 0;
-                  meanwhile.run();
-                  return isFree ? receipts.save(new Receipt(null, 1)) : null;
-                });
+            store.inTransaction(any -> {
+              boolean isFree = receipts.count() == 0;
+              meanwhile.run();
+              return isFree ? receipts.save(new Receipt(null, 1)) : null;
+            });
 
     book.accept(() -> CompletableFuture.runAsync(() -> book.accept(() -> {})).join());
 
@@ -71,16 +70,15 @@ class ObjectTransactionsTest extends ObjectStoreTests {
 
   @Test
   void givenWritesOfEveryKind_whenRolledBack_thenOnlyTheWorkHasSeenThem() throws Exception {
-    rollBack(
-        () -> {
-          accounts.delete("ann");
-          accounts.save(BOB);
-          graphql("mutation { create_Account(input: {id: \"cid\", balance: 3}) { id } }");
-          createUntyped("dan");
-          addSchema("type Note { text: String }");
-          assertThat(graphql("{ _count(Account: {}) }")).contains("=3");
-          return assertThat(accounts.get("ann")).isEmpty();
-        });
+    rollBack(() -> {
+      accounts.delete("ann");
+      accounts.save(BOB);
+      graphql("mutation { create_Account(input: {id: \"cid\", balance: 3}) { id } }");
+      createUntyped("dan");
+      addSchema("type Note { text: String }");
+      assertThat(graphql("{ _count(Account: {}) }")).contains("=3");
+      return assertThat(accounts.get("ann")).isEmpty();
+    });
 
     assertThat(accounts.list()).containsExactly(ANN);
     assertThatCode(() -> addSchema("type Note { text: String }")).doesNotThrowAnyException();
@@ -88,13 +86,12 @@ class ObjectTransactionsTest extends ObjectStoreTests {
 
   @Test
   void givenAReadInsideAndADebitOutside_whenCommitted_thenTheDebitCountsOnce() {
-    store.inTransaction(
-        transaction -> {
-          var inside = transaction.collection(Account.class);
-          int before = inside.get("ann").orElseThrow().balance;
-          debit(10);
-          return inside.save(new Account("before", before));
-        });
+    store.inTransaction(transaction -> {
+      var inside = transaction.collection(Account.class);
+      int before = inside.get("ann").orElseThrow().balance;
+      debit(10);
+      return inside.save(new Account("before", before));
+    });
 
     assertThat(accounts.get("ann")).contains(new Account("ann", 90));
   }
@@ -102,14 +99,13 @@ class ObjectTransactionsTest extends ObjectStoreTests {
   @Test
   void givenAWriterOnAnotherThread_whenItConflicts_thenTheWorkIsRepeatedAndBothCountOnce() {
     var attempts = new AtomicInteger();
-    store.inTransaction(
-        transaction -> {
-          debit(10);
-          if (attempts.incrementAndGet() == 1) {
-            assertThat(CompletableFuture.supplyAsync(() -> debit(1)).join().balance).isEqualTo(99);
-          }
-          return null;
-        });
+    store.inTransaction(transaction -> {
+      debit(10);
+      if (attempts.incrementAndGet() == 1) {
+        assertThat(CompletableFuture.supplyAsync(() -> debit(1)).join().balance).isEqualTo(99);
+      }
+      return null;
+    });
 
     assertThat(attempts).hasValue(2);
     assertThat(accounts.list()).containsExactly(new Account("ann", 89));
@@ -117,26 +113,23 @@ class ObjectTransactionsTest extends ObjectStoreTests {
 
   @Test
   void givenNestedTransactions_whenTheOuterIsRolledBack_thenTheirWritesAreGone() {
-    rollBack(
-        () -> {
-          if (store instanceof EmbeddedDatabase database) {
-            database.transact(inner -> inner.collection(Account.class).save(BOB));
-          }
-          return store.inTransaction(inner -> inner.collection(Account.class).delete("ann"));
-        });
+    rollBack(() -> {
+      if (store instanceof EmbeddedDatabase database) {
+        database.transact(inner -> inner.collection(Account.class).save(BOB));
+      }
+      return store.inTransaction(inner -> inner.collection(Account.class).delete("ann"));
+    });
 
     assertThat(accounts.list()).containsExactly(ANN);
   }
 
   @Test
   void givenACaughtFailureOfNestedWork_whenItHasWritten_thenNothingIsCommitted() {
-    assertThatThrownBy(
-            () ->
-                store.inTransaction(
-                    transaction -> {
-                      rollBack(() -> debit(10));
-                      return accounts.save(BOB);
-                    }))
+    assertThatThrownBy(() ->
+            store.inTransaction(transaction -> {
+              rollBack(() -> debit(10));
+              return accounts.save(BOB);
+            }))
         .hasMessageContaining("nested transaction failed");
 
     assertThat(accounts.list()).containsExactly(ANN);
@@ -144,26 +137,24 @@ class ObjectTransactionsTest extends ObjectStoreTests {
 
   @Test
   void givenACaughtFailureOfNestedWork_whenItHasOnlyRead_thenTheRestIsCommitted() {
-    store.inTransaction(
-        transaction -> {
-          accounts.save(BOB);
-          rollBack(accounts::list);
-          return catchThrowable(() -> accounts.update("missing", account -> account));
-        });
+    store.inTransaction(transaction -> {
+      accounts.save(BOB);
+      rollBack(accounts::list);
+      return catchThrowable(() -> accounts.update("missing", account -> account));
+    });
 
     assertThat(accounts.list()).containsExactlyInAnyOrder(ANN, BOB);
   }
 
   @Test
   void givenAWriteInTheFunctionOfAnUpdate_whenTheFunctionThrows_thenItIsNotStored() {
-    assertThatThrownBy(
-            () ->
-                accounts.update(
-                    "ann",
-                    account -> {
-                      accounts.save(BOB);
-                      throw new IllegalStateException("cancelled");
-                    }))
+    assertThatThrownBy(() ->
+            accounts.update(
+                "ann",
+                account -> {
+                  accounts.save(BOB);
+                  throw new IllegalStateException("cancelled");
+                }))
         .hasMessage("cancelled");
 
     assertThat(accounts.list()).containsExactly(ANN);
@@ -172,11 +163,10 @@ class ObjectTransactionsTest extends ObjectStoreTests {
   @Test
   void givenACollectionThatIsFirstOpenedInTheWork_whenRolledBack_thenItIsEmptyAndUsable() {
     var receipts = new AtomicReference<TypedCollection<Receipt>>();
-    rollBack(
-        () -> {
-          receipts.set(store.collection(Receipt.class));
-          return receipts.get().save(new Receipt("lost", 1));
-        });
+    rollBack(() -> {
+      receipts.set(store.collection(Receipt.class));
+      return receipts.get().save(new Receipt("lost", 1));
+    });
 
     receipts.get().save(new Receipt("kept", 2));
     assertThat(receipts.get().list()).containsExactly(new Receipt("kept", 2));
@@ -187,12 +177,11 @@ class ObjectTransactionsTest extends ObjectStoreTests {
       throws Exception {
     BlockingQueue<List<Account>> results = new LinkedBlockingQueue<>();
     var watch = new AtomicReference<Watch>();
-    rollBack(
-        () -> {
-          accounts.save(BOB);
-          watch.set(accounts.watch(results::add));
-          return null;
-        });
+    rollBack(() -> {
+      accounts.save(BOB);
+      watch.set(accounts.watch(results::add));
+      return null;
+    });
 
     try (Watch unused = watch.get()) {
       assertThat(results.poll(1, TimeUnit.MINUTES)).containsExactly(ANN);
@@ -201,17 +190,16 @@ class ObjectTransactionsTest extends ObjectStoreTests {
 
   @Test
   void givenATruncation_whenCalledInTheWork_thenItIsRejected() {
-    rollBack(
-        () ->
-            assertThatThrownBy(
-                    () -> {
-                      if (store instanceof DefraClient client) {
-                        client.call("POST", "/collections/Account/truncate", null);
-                      } else {
-                        ((EmbeddedDatabase) store).retention().truncate("Account", true);
-                      }
-                    })
-                .hasMessageContaining("transaction"));
+    rollBack(() ->
+        assertThatThrownBy(
+                () -> {
+                  if (store instanceof DefraClient client) {
+                    client.call("POST", "/collections/Account/truncate", null);
+                  } else {
+                    ((EmbeddedDatabase) store).retention().truncate("Account", true);
+                  }
+                })
+            .hasMessageContaining("transaction"));
 
     assertThat(accounts.list()).containsExactly(ANN);
   }
@@ -230,17 +218,15 @@ class ObjectTransactionsTest extends ObjectStoreTests {
   }
 
   private void rollBack(Callable<?> work) {
-    assertThatThrownBy(
-            () ->
-                store.inTransaction(
-                    transaction -> {
-                      try {
-                        work.call();
-                      } catch (Exception unexpected) {
-                        throw new AssertionError(unexpected);
-                      }
-                      throw new IllegalStateException("cancelled");
-                    }))
+    assertThatThrownBy(() ->
+            store.inTransaction(transaction -> {
+              try {
+                work.call();
+              } catch (Exception unexpected) {
+                throw new AssertionError(unexpected);
+              }
+              throw new IllegalStateException("cancelled");
+            }))
         .hasMessage("cancelled");
   }
 

@@ -252,11 +252,10 @@ class FleetOutagesTest {
             .filter(write -> write.ageAtCut().filter(age -> age.compareTo(WINDOW) < 0).isEmpty())
             .toList();
     for (Machine hub : List.of(hubA, hubB)) {
-      eventually(
-          () ->
-              assertThat(promised.stream().filter(Workload.missingAt(hub)).toList())
-                  .as("missing at %s; status: %s", hub, hub.send("GET", "/fleet/status", ""))
-                  .isEmpty());
+      eventually(() ->
+          assertThat(promised.stream().filter(Workload.missingAt(hub)).toList())
+              .as("missing at %s; status: %s", hub, hub.send("GET", "/fleet/status", ""))
+              .isEmpty());
     }
   }
 

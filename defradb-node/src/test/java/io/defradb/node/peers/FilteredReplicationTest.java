@@ -121,12 +121,11 @@ class FilteredReplicationTest {
   private void awaitIdle() {
     await()
         .atMost(PATIENCE)
-        .until(
-            () -> {
-              JsonNode status =
-                  JSON.readTree(sendRequest(source, "GET", "/api/v0/p2p/status", "").body()).get(0);
-              return status.get("Lag").asLong() == 0 && status.get("OwedDocuments").asLong() == 0;
-            });
+        .until(() -> {
+          JsonNode status =
+              JSON.readTree(sendRequest(source, "GET", "/api/v0/p2p/status", "").body()).get(0);
+          return status.get("Lag").asLong() == 0 && status.get("OwedDocuments").asLong() == 0;
+        });
   }
 
   private void assertReplicated(Integer... expected) throws Exception {

@@ -45,22 +45,20 @@ class HomeNetworkReplicationTest {
   private static void awaitNote(PeerProcess node, String text) {
     await()
         .atMost(PATIENCE)
-        .untilAsserted(
-            () ->
-                assertThat(node.call("POST /graphql {\"query\": \"{ Note { text } }\"}"))
-                    .contains(text));
+        .untilAsserted(() ->
+            assertThat(node.call("POST /graphql {\"query\": \"{ Note { text } }\"}"))
+                .contains(text));
   }
 
   /** Waits until all connections between two nodes are direct. */
   private static void awaitDirect(PeerProcess one, PeerProcess other) {
     await()
         .atMost(PATIENCE)
-        .untilAsserted(
-            () ->
-                assertThat(get(one, "reach").get("Connections"))
-                    .filteredOn(open -> open.get("ID").asText().equals(other.id()))
-                    .isNotEmpty()
-                    .noneMatch(open -> open.get("Relayed").asBoolean()));
+        .untilAsserted(() ->
+            assertThat(get(one, "reach").get("Connections"))
+                .filteredOn(open -> open.get("ID").asText().equals(other.id()))
+                .isNotEmpty()
+                .noneMatch(open -> open.get("Relayed").asBoolean()));
   }
 
   /** Sets a replicator to the target's address once it announces it, and waits for a note. */

@@ -78,11 +78,10 @@ class ProtectedReplicationTest {
         String open = create(owner, Person.NOBODY, "open");
         await()
             .atMost(PATIENCE)
-            .untilAsserted(
-                () -> {
-                  update(owner, open, "open");
-                  assertThat(names(follower)).contains("open");
-                });
+            .untilAsserted(() -> {
+              update(owner, open, "open");
+              assertThat(names(follower)).contains("open");
+            });
         update(owner, secret, "secret2");
         update(owner, open, "opened"); // announced after it, so the earlier request was rejected
         await().atMost(PATIENCE).until(() -> names(follower).contains("opened"));

@@ -77,10 +77,9 @@ class RelayedReplicationTest {
               start("source", local, new NodeConfig.Reach(List.of(), false, false))) {
         await()
             .atMost(PATIENCE)
-            .untilAsserted(
-                () ->
-                    assertThat(get(hidden, "info").get("Addrs").toString())
-                        .contains(address + "/p2p-circuit"));
+            .untilAsserted(() ->
+                assertThat(get(hidden, "info").get("Addrs").toString())
+                    .contains(address + "/p2p-circuit"));
         for (int i = 0; i < NOTES; i++) {
           graphql(
               source,
@@ -91,10 +90,9 @@ class RelayedReplicationTest {
             .isEqualTo(200);
         await()
             .atMost(PATIENCE)
-            .untilAsserted(
-                () ->
-                    assertThat(graphql(hidden, "{ Note { _docID } }").split("bae-"))
-                        .hasSize(NOTES + 1));
+            .untilAsserted(() ->
+                assertThat(graphql(hidden, "{ Note { _docID } }").split("bae-"))
+                    .hasSize(NOTES + 1));
 
         JsonNode reach = get(hidden, "reach");
         assertThat(reach.get("Relays").get(0).get("Error").isNull()).isTrue();

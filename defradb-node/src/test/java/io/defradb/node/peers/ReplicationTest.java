@@ -87,14 +87,13 @@ class ReplicationTest {
       var status = sendRequest(again, "GET", "/api/v0/p2p/status", "").body();
       await()
           .atMost(PATIENCE)
-          .until(
-              () ->
-                  new ObjectMapper()
-                          .readTree(sendRequest(again, "GET", "/api/v0/p2p/status", "").body())
-                          .get(0)
-                          .get("Lag")
-                          .asLong()
-                      == 0);
+          .until(() ->
+              new ObjectMapper()
+                      .readTree(sendRequest(again, "GET", "/api/v0/p2p/status", "").body())
+                      .get(0)
+                      .get("Lag")
+                      .asLong()
+                  == 0);
       assertThat(status).contains("\"OwedDocuments\"");
     }
   }
@@ -111,11 +110,10 @@ class ReplicationTest {
         sendRequest(writer, "POST", "/api/v0/schema", SCHEMA);
         await()
             .atMost(PATIENCE)
-            .untilAsserted(
-                () -> {
-                  changeOrCreate(writer);
-                  assertThat(users(reader)).contains("gossip");
-                });
+            .untilAsserted(() -> {
+              changeOrCreate(writer);
+              assertThat(users(reader)).contains("gossip");
+            });
         awaitEqual(writer, reader);
         sendRequest(reader, "DELETE", "/api/v0/p2p/collections", "[\"User\"]");
         sendRequest(reader, "POST", "/api/v0/p2p/collections", "[\"User\"]");
@@ -140,11 +138,10 @@ class ReplicationTest {
             .contains("User");
         await()
             .atMost(PATIENCE)
-            .untilAsserted(
-                () -> {
-                  changeOrCreate(writer);
-                  assertThat(users(again)).contains("gossip");
-                });
+            .untilAsserted(() -> {
+              changeOrCreate(writer);
+              assertThat(users(again)).contains("gossip");
+            });
         awaitEqual(writer, again);
       }
     }
@@ -173,18 +170,17 @@ class ReplicationTest {
       awaitContains(owner, "connects");
       await()
           .atMost(PATIENCE)
-          .untilAsserted(
-              () -> {
-                var answer =
-                    sendRequest(
-                        requester,
-                        "POST",
-                        "/api/v0/p2p/documents/sync",
-                        "{\"collectionName\":\"User\",\"docIDs\":[\""
-                            + docId
-                            + "\"],\"timeout\":\"2s\"}");
-                assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-              });
+          .untilAsserted(() -> {
+            var answer =
+                sendRequest(
+                    requester,
+                    "POST",
+                    "/api/v0/p2p/documents/sync",
+                    "{\"collectionName\":\"User\",\"docIDs\":[\""
+                        + docId
+                        + "\"],\"timeout\":\"2s\"}");
+            assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+          });
       awaitContains(requester, "pulled");
     }
   }
@@ -214,17 +210,16 @@ class ReplicationTest {
       String peer = "{peer=\"" + info(target).get("ID").asText() + "\"}";
       await()
           .atMost(PATIENCE)
-          .untilAsserted(
-              () ->
-                  assertThat(sendRequest(source, "GET", "/metrics", "").body())
-                      .contains("defradb_replicator_lag" + peer + " 0.0")
-                      .contains("defradb_replicator_owed" + peer + " 0.0")
-                      .contains("defradb_replicator_connected" + peer + " 1.0")
-                      .containsPattern("defradb_replicator_last_success_seconds\\{.*} 1")
-                      .contains("defradb_peer_connections 1.0")
-                      .contains("defradb_gossip_dropped_total{reason=\"unsent\"} 0.0")
-                      .contains("# HELP defradb_log_seq Latest sequence number of the log")
-                      .doesNotContainPattern("# HELP \\S+ *\\R"));
+          .untilAsserted(() ->
+              assertThat(sendRequest(source, "GET", "/metrics", "").body())
+                  .contains("defradb_replicator_lag" + peer + " 0.0")
+                  .contains("defradb_replicator_owed" + peer + " 0.0")
+                  .contains("defradb_replicator_connected" + peer + " 1.0")
+                  .containsPattern("defradb_replicator_last_success_seconds\\{.*} 1")
+                  .contains("defradb_peer_connections 1.0")
+                  .contains("defradb_gossip_dropped_total{reason=\"unsent\"} 0.0")
+                  .contains("# HELP defradb_log_seq Latest sequence number of the log")
+                  .doesNotContainPattern("# HELP \\S+ *\\R"));
     }
   }
 
@@ -308,12 +303,11 @@ class ReplicationTest {
       setReplicator(source, target);
       await()
           .atMost(PATIENCE)
-          .untilAsserted(
-              () ->
-                  assertThat(sendRequest(source, "GET", "/api/v0/p2p/status", "").body())
-                      .contains(
-                          "\"Lag\":1,",
-                          "\"Cause\":\"missing_field\",\"Collection\":\"User\",\"DocID\":\"bae-"));
+          .untilAsserted(() ->
+              assertThat(sendRequest(source, "GET", "/api/v0/p2p/status", "").body())
+                  .contains(
+                      "\"Lag\":1,",
+                      "\"Cause\":\"missing_field\",\"Collection\":\"User\",\"DocID\":\"bae-"));
       assertThat(sendRequest(source, "GET", "/metrics", "").body())
           .containsPattern(
               "defradb_replicator_problems\\{cause=\"missing_field\",collection=\"User\",field=\"city\",.*} 1");

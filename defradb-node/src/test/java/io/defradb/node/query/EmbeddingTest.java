@@ -144,11 +144,10 @@ class EmbeddingTest {
       await().until(() -> requests.size() == 1);
     }
     await()
-        .until(
-            () ->
-                sendRequest(node, "GET", "/metrics", "")
-                    .body()
-                    .contains("\ndefradb_queries_abandoned_total 1"));
+        .until(() ->
+            sendRequest(node, "GET", "/metrics", "")
+                .body()
+                .contains("\ndefradb_queries_abandoned_total 1"));
     assertThat(requests).hasSize(1);
   }
 }

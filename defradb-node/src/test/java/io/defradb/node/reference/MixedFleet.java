@@ -100,11 +100,10 @@ final class MixedFleet implements AutoCloseable {
   static void awaitEqual(Peer one, Peer other) {
     await()
         .atMost(PATIENCE)
-        .untilAsserted(
-            () -> {
-              assertThat(one.users()).isEqualTo(other.users());
-              assertThat(one.commits()).isEqualTo(other.commits());
-            });
+        .untilAsserted(() -> {
+          assertThat(one.users()).isEqualTo(other.users());
+          assertThat(one.commits()).isEqualTo(other.commits());
+        });
   }
 
   @Override

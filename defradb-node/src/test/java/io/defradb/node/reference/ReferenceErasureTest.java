@@ -31,13 +31,12 @@ class ReferenceErasureTest {
 
       await()
           .atMost(MixedFleet.PATIENCE)
-          .untilAsserted(
-              () -> {
-                assertThat(go.count()).isEqualTo(3);
-                assertThat(node.count()).isEqualTo(2);
-                assertThat(node.sendRequest("GET", "/erasure/orders", "").body())
-                    .contains("\"complete\":false", "\"confirmed\":1", "\"unsupported\":1");
-              });
+          .untilAsserted(() -> {
+            assertThat(go.count()).isEqualTo(3);
+            assertThat(node.count()).isEqualTo(2);
+            assertThat(node.sendRequest("GET", "/erasure/orders", "").body())
+                .contains("\"complete\":false", "\"confirmed\":1", "\"unsupported\":1");
+          });
       assertThat(node.users()).noneMatch(user -> user.contains(ann));
       assertThat(node.commits()).noneMatch(commit -> commit.contains(ann));
     }

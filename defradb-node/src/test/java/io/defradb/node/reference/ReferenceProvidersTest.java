@@ -72,11 +72,10 @@ class ReferenceProvidersTest {
       get(reader.host().connect(reference));
       await()
           .atMost(MixedFleet.PATIENCE)
-          .untilAsserted(
-              () ->
-                  assertThat(get(reader.kademlia.providers(cid, 5)))
-                      .extracting(PeerAddresses::id)
-                      .containsExactly(provider.host().id()));
+          .untilAsserted(() ->
+              assertThat(get(reader.kademlia.providers(cid, 5)))
+                  .extracting(PeerAddresses::id)
+                  .containsExactly(provider.host().id()));
     }
   }
 }

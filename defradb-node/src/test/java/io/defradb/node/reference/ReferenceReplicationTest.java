@@ -57,15 +57,14 @@ class ReferenceReplicationTest {
     await()
         .atMost(PATIENCE)
         .pollInterval(Duration.ofSeconds(1))
-        .until(
-            () -> {
-              String newest = "\"n\":" + n[0] + ",";
-              boolean isReceived = n[0] > 0 && reader.users().toString().contains(newest);
-              if (!isReceived) {
-                writer.update(docId, "{n:" + ++n[0] + "}");
-              }
-              return isReceived;
-            });
+        .until(() -> {
+          String newest = "\"n\":" + n[0] + ",";
+          boolean isReceived = n[0] > 0 && reader.users().toString().contains(newest);
+          if (!isReceived) {
+            writer.update(docId, "{n:" + ++n[0] + "}");
+          }
+          return isReceived;
+        });
   }
 
   private static String users(int count, String prefix) {
@@ -238,13 +237,12 @@ class ReferenceReplicationTest {
     String docId = writer.create("{name:\"x\"}");
     awaitEqual(writer, reader);
     CompletableFuture<Void> writes =
-        CompletableFuture.runAsync(
-            () -> {
-              for (int i = 0; i < 60; i++) {
-                writer.create("{name:\"u" + i + "\"}");
-                writer.update(docId, "{n:" + i + "}");
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          for (int i = 0; i < 60; i++) {
+            writer.create("{name:\"u" + i + "\"}");
+            writer.update(docId, "{n:" + i + "}");
+          }
+        });
     await().atMost(PATIENCE).until(() -> writer.count() > 10);
     reader.stop();
     writes.get();
@@ -500,11 +498,9 @@ class ReferenceReplicationTest {
     String request = "{\"collectionName\":\"User\",\"docIDs\":[\"%s\"],\"timeout\":\"5s\"}";
     await()
         .atMost(PATIENCE)
-        .until(
-            () ->
-                late.sendRequest("POST", "/p2p/documents/sync", request.formatted(docId))
-                        .statusCode()
-                    == 200);
+        .until(() ->
+            late.sendRequest("POST", "/p2p/documents/sync", request.formatted(docId)).statusCode()
+                == 200);
     awaitEqual(late, owner);
   }
 
@@ -591,16 +587,15 @@ class ReferenceReplicationTest {
 
       await()
           .atMost(PATIENCE)
-          .untilAsserted(
-              () ->
-                  assertThat(
-                          reference
-                              .sendRequest(
-                                  "POST",
-                                  "/graphql",
-                                  "{\"query\":\"{Article(filter:{id:{_ne:null}}){stock}}\"}")
-                              .body())
-                      .contains("[{\"stock\":" + stock + "}]"));
+          .untilAsserted(() ->
+              assertThat(
+                      reference
+                          .sendRequest(
+                              "POST",
+                              "/graphql",
+                              "{\"query\":\"{Article(filter:{id:{_ne:null}}){stock}}\"}")
+                          .body())
+                  .contains("[{\"stock\":" + stock + "}]"));
     }
   }
 

@@ -53,13 +53,12 @@ class ReferenceRetentionTest {
       MixedFleet.Peer hub = fleet.startNode();
       MixedFleet.Peer edge = fleet.startNode();
       List<MixedFleet.Peer> all = List.of(go, hub, edge);
-      all.forEach(
-          node ->
-              node.post(
-                  "/schema",
-                  "type Wide {a: Float @crdt(type: pncounter) b: Float @crdt(type: pncounter)"
-                      + fields(": Int @crdt(type: pncounter)")
-                      + "}"));
+      all.forEach(node ->
+          node.post(
+              "/schema",
+              "type Wide {a: Float @crdt(type: pncounter) b: Float @crdt(type: pncounter)"
+                  + fields(": Int @crdt(type: pncounter)")
+                  + "}"));
       edge.replicateTo(hub, "Wide");
       edge.replicateTo(go, "Wide");
       edge.graphql("mutation{create_Wide(input:{a:1 b:1" + fields(":1") + "}){a}}");
@@ -76,12 +75,11 @@ class ReferenceRetentionTest {
 
       await()
           .atMost(PATIENCE)
-          .untilAsserted(
-              () ->
-                  assertThat(values(edge))
-                      .contains("\"a\":6.5", "\"f10\":110")
-                      .isEqualTo(values(hub))
-                      .isEqualTo(values(go)));
+          .untilAsserted(() ->
+              assertThat(values(edge))
+                  .contains("\"a\":6.5", "\"f10\":110")
+                  .isEqualTo(values(hub))
+                  .isEqualTo(values(go)));
     }
   }
 

@@ -79,33 +79,30 @@ class ApiDescriptionTest {
     document
         .get("paths")
         .properties()
-        .forEach(
-            path ->
-                path.getValue()
-                    .properties()
-                    .forEach(
-                        method -> {
-                          JsonNode operation = method.getValue();
-                          assertThat(ids.add(operation.get("operationId").asText()))
-                              .as("%s %s", method.getKey(), path.getKey())
-                              .isTrue();
-                          Set<String> described = new TreeSet<>();
-                          operation
-                              .path("parameters")
-                              .forEach(
-                                  parameter -> {
-                                    if (parameter.get("in").asText().equals("path")) {
-                                      described.add("{" + parameter.get("name").asText() + "}");
-                                    }
-                                  });
-                          Set<String> written = new TreeSet<>();
-                          for (String segment : path.getKey().split("/", -1)) {
-                            if (segment.startsWith("{")) {
-                              written.add(segment);
-                            }
-                          }
-                          assertThat(described).as(path.getKey()).isEqualTo(written);
-                        }));
+        .forEach(path ->
+            path.getValue()
+                .properties()
+                .forEach(method -> {
+                  JsonNode operation = method.getValue();
+                  assertThat(ids.add(operation.get("operationId").asText()))
+                      .as("%s %s", method.getKey(), path.getKey())
+                      .isTrue();
+                  Set<String> described = new TreeSet<>();
+                  operation
+                      .path("parameters")
+                      .forEach(parameter -> {
+                        if (parameter.get("in").asText().equals("path")) {
+                          described.add("{" + parameter.get("name").asText() + "}");
+                        }
+                      });
+                  Set<String> written = new TreeSet<>();
+                  for (String segment : path.getKey().split("/", -1)) {
+                    if (segment.startsWith("{")) {
+                      written.add(segment);
+                    }
+                  }
+                  assertThat(described).as(path.getKey()).isEqualTo(written);
+                }));
   }
 
   private JsonNode operation(String method, String path) {
@@ -210,7 +207,8 @@ class ApiDescriptionTest {
     ObjectNode whole = described.deepCopy();
     whole.set("components", document.path("components").deepCopy());
     nullable(whole);
-    return SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_4).getSchema(whole.toString());
+    return SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_4)
+        .getSchema(whole.toString());
   }
 
   private static void nullable(JsonNode schema) {

@@ -221,10 +221,9 @@ class ClosedNetworkTest {
       device.environment.putAll(environment("wrong"));
       device.start("--no-mdns", "--peer-ca-file", authority.toString(), "--join", token);
       soon()
-          .untilAsserted(
-              () ->
-                  assertThat(device.get("/fleet/status").toString())
-                      .contains(proxyHost + ":" + proxyPort + " rejects the user or the password"));
+          .untilAsserted(() ->
+              assertThat(device.get("/fleet/status").toString())
+                  .contains(proxyHost + ":" + proxyPort + " rejects the user or the password"));
       device.stop();
       device.environment.putAll(environment("s3cret"));
       device.start("--no-mdns", "--peer-ca-file", authority.toString(), "--join", token);
@@ -233,10 +232,9 @@ class ClosedNetworkTest {
 
       squid.close();
       soon()
-          .untilAsserted(
-              () ->
-                  assertThat(device.get("/fleet/status").toString())
-                      .contains(proxyHost + ":" + proxyPort + " is unavailable"));
+          .untilAsserted(() ->
+              assertThat(device.get("/fleet/status").toString())
+                  .contains(proxyHost + ":" + proxyPort + " is unavailable"));
       squid.start();
       exchange(hub, device, "down");
       nginx.close();

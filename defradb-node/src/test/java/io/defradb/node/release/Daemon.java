@@ -33,14 +33,13 @@ final class Daemon implements AutoCloseable {
     await()
         .atMost(Duration.ofMinutes(1))
         .ignoreExceptionsInstanceOf(IOException.class)
-        .until(
-            () -> {
-              assertThat(process.isAlive())
-                  .as(Files.readString(command.redirectOutput().file().toPath()))
-                  .isTrue();
-              new Socket(InetAddress.getLoopbackAddress(), port).close();
-              return true;
-            });
+        .until(() -> {
+          assertThat(process.isAlive())
+              .as(Files.readString(command.redirectOutput().file().toPath()))
+              .isTrue();
+          new Socket(InetAddress.getLoopbackAddress(), port).close();
+          return true;
+        });
   }
 
   @Override

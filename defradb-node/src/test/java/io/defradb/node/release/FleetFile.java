@@ -87,10 +87,9 @@ final class FleetFile {
 
   /** Waits until the hub shows a member in this state. */
   static void awaitState(NodeProcess hub, String name, String state) {
-    Replicas.eventually(
-        () -> {
-          JsonNode member = member(hub, name);
-          assertThat(member.path("state").asText()).as("state of %s", member).isEqualTo(state);
-        });
+    Replicas.eventually(() -> {
+      JsonNode member = member(hub, name);
+      assertThat(member.path("state").asText()).as("state of %s", member).isEqualTo(state);
+    });
   }
 }

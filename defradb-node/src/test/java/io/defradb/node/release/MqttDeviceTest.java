@@ -48,10 +48,9 @@ class MqttDeviceTest {
 
   private static void awaitConnected(NodeProcess node) {
     soon()
-        .untilAsserted(
-            () ->
-                assertThat(node.get("/mqtt").toString())
-                    .contains("\"connected\":true,\"problem\":\"\""));
+        .untilAsserted(() ->
+            assertThat(node.get("/mqtt").toString())
+                .contains("\"connected\":true,\"problem\":\"\""));
   }
 
   private static void awaitProblem(NodeProcess node, String part) {
@@ -196,10 +195,9 @@ class MqttDeviceTest {
       broker.publish("plant/pump", 1, List.of("1", "warm", "1"));
       soon().untilAsserted(() -> assertThat(values(hub)).containsExactly("1", "1"));
       soon()
-          .untilAsserted(
-              () ->
-                  assertThat(FleetFile.member(hub, "pi").toString())
-                      .contains("failing", "1 MQTT message of Reading"));
+          .untilAsserted(() ->
+              assertThat(FleetFile.member(hub, "pi").toString())
+                  .contains("failing", "1 MQTT message of Reading"));
       assertThat(device.get("/mqtt/rejected").findValuesAsText("payload")).containsExactly("warm");
       for (String path : List.of("/mqtt/rejected", "/mqtt/rejected/members")) {
         assertThat(hub.get(path).toString())
@@ -218,10 +216,8 @@ class MqttDeviceTest {
           .containsExactly("warm");
       hub.sendText(Person.NOBODY, "POST", "/fleet/apply", corrected);
       soon()
-          .untilAsserted(
-              () ->
-                  assertThat(hub.graphql("{Reading{word}}").findValuesAsText("word"))
-                      .contains("warm"));
+          .untilAsserted(() ->
+              assertThat(hub.graphql("{Reading{word}}").findValuesAsText("word")).contains("warm"));
       FleetFile.awaitState(hub, "pi", "ok");
       soon().untilAsserted(() -> assertThat(hub.get("/mqtt/rejected")).isEmpty());
       device.close();
@@ -232,17 +228,14 @@ class MqttDeviceTest {
           "--join",
           hub.send("POST", "/fleet/invite", invitation).get("token").asText());
       soon()
-          .untilAsserted(
-              () ->
-                  assertThat(hub.graphql("{Reading{word}}").findValuesAsText("word"))
-                      .contains("2"));
+          .untilAsserted(() ->
+              assertThat(hub.graphql("{Reading{word}}").findValuesAsText("word")).contains("2"));
 
       broker.close();
       soon()
-          .untilAsserted(
-              () ->
-                  assertThat(FleetFile.member(hub, "pi").toString())
-                      .contains("MQTT: the broker is unavailable"));
+          .untilAsserted(() ->
+              assertThat(FleetFile.member(hub, "pi").toString())
+                  .contains("MQTT: the broker is unavailable"));
     }
   }
 }

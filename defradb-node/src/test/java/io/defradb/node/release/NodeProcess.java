@@ -224,11 +224,10 @@ final class NodeProcess implements AutoCloseable {
 
   /** Waits until this many nodes, including this one, have confirmed an erasure. */
   void awaitReceipts(String order, int count) {
-    Replicas.eventually(
-        () ->
-            assertThat(get("/erasure/orders/" + order).get("nodes").findValuesAsText("state"))
-                .filteredOn("confirmed"::equals)
-                .hasSize(count));
+    Replicas.eventually(() ->
+        assertThat(get("/erasure/orders/" + order).get("nodes").findValuesAsText("state"))
+            .filteredOn("confirmed"::equals)
+            .hasSize(count));
   }
 
   /** Asserts that a verification of the store has no findings. */

@@ -33,16 +33,14 @@ class PublicApiTest {
     document
         .get("paths")
         .properties()
-        .forEach(
-            path ->
-                path.getValue()
-                    .properties()
-                    .forEach(
-                        method -> {
-                          String route = method.getKey() + " " + path.getKey();
-                          names.add(route);
-                          describe(route, method.getValue(), document, names);
-                        }));
+        .forEach(path ->
+            path.getValue()
+                .properties()
+                .forEach(method -> {
+                  String route = method.getKey() + " " + path.getKey();
+                  names.add(route);
+                  describe(route, method.getValue(), document, names);
+                }));
     PublicNames.assertKept("http-api", names);
   }
 
@@ -62,13 +60,12 @@ class PublicApiTest {
     operation
         .path("responses")
         .properties()
-        .forEach(
-            response -> {
-              for (JsonNode content : response.getValue().path("content")) {
-                String answer = route + " answers " + response.getKey() + " ";
-                members(answer, content.path("schema"), document, names, List.of());
-              }
-            });
+        .forEach(response -> {
+          for (JsonNode content : response.getValue().path("content")) {
+            String answer = route + " answers " + response.getKey() + " ";
+            members(answer, content.path("schema"), document, names, List.of());
+          }
+        });
   }
 
   /** Adds the path of every member of the schema. {@code open} are the enclosing types. */
@@ -86,11 +83,10 @@ class PublicApiTest {
     schema
         .path("properties")
         .properties()
-        .forEach(
-            member -> {
-              names.add(path + member.getKey());
-              members(path + member.getKey() + ".", member.getValue(), document, names, open);
-            });
+        .forEach(member -> {
+          names.add(path + member.getKey());
+          members(path + member.getKey() + ".", member.getValue(), document, names, open);
+        });
     members(schema, "items", path, document, names, open);
     members(schema, "additionalProperties", path + "*.", document, names, open);
     for (String choice : List.of("oneOf", "anyOf", "allOf")) {

@@ -49,10 +49,8 @@ class ReleaseSamplesMaker {
       var requests = new ArrayList<>(store.fillFormat2());
       requests.addAll(SamplePeers.READS);
       peers.fillBacklog();
-      eventually(
-          () ->
-              assertThat(node.get("/p2p/replicators").findValuesAsText("Status"))
-                  .containsOnly("1"));
+      eventually(() ->
+          assertThat(node.get("/p2p/replicators").findValuesAsText("Status")).containsOnly("1"));
       backUp(node);
       samples.nodeReads().record(store, requests);
       node.stop();

@@ -43,13 +43,12 @@ record ReleasedFleetTest(String role, NodeProgram joining, NodeProgram founding)
 
   static Stream<Arguments> fleets() {
     return NodeProgram.releasesFrom(RELEASE_0_2_0).stream()
-        .flatMap(
-            release ->
-                Stream.of(
-                    arguments("device", release, CURRENT),
-                    arguments("device", CURRENT, release),
-                    arguments("hub", release, CURRENT),
-                    arguments("hub", CURRENT, release)));
+        .flatMap(release ->
+            Stream.of(
+                arguments("device", release, CURRENT),
+                arguments("device", CURRENT, release),
+                arguments("hub", release, CURRENT),
+                arguments("hub", CURRENT, release)));
   }
 
   @BeforeParameterizedClassInvocation
@@ -161,9 +160,8 @@ record ReleasedFleetTest(String role, NodeProgram joining, NodeProgram founding)
       givenAnOfflineWriteToADocumentThatTheHubHasErased_thenItIsGoneAndADeviceWithAnAccountReportsIt()
           throws Exception {
     String erased = member.create(NOBODY, "Customer", "name:'changed offline'");
-    eventually(
-        () ->
-            assertThat(Replicas.rows(hub, NOBODY, "Customer", "name")).contains("changed offline"));
+    eventually(() ->
+        assertThat(Replicas.rows(hub, NOBODY, "Customer", "name")).contains("changed offline"));
     member.stop();
     hub.erase("Customer", erased);
     hub.stop();
@@ -173,10 +171,9 @@ record ReleasedFleetTest(String role, NodeProgram joining, NodeProgram founding)
     hub.start();
 
     for (NodeProcess node : List.of(member, hub)) {
-      eventually(
-          () ->
-              assertThat(Replicas.rows(node, NOBODY, "Customer", "name"))
-                  .doesNotContain("changed offline", "too late"));
+      eventually(() ->
+          assertThat(Replicas.rows(node, NOBODY, "Customer", "name"))
+              .doesNotContain("changed offline", "too late"));
     }
     if (isDevice() && joining.isAtLeast(RELEASE_0_3_0)) {
       acknowledgeLoss(erased);

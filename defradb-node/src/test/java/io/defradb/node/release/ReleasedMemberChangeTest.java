@@ -66,10 +66,9 @@ class ReleasedMemberChangeTest {
       String list =
           release.isAtLeast(NodeProgram.RELEASE_0_3_0) ? "/report/problems" : "/report/notes";
 
-      eventually(
-          () ->
-              assertThat(FleetFile.member(hub, "hub-0").at(list).toString())
-                  .contains("Description 3", "has displaced the file"));
+      eventually(() ->
+          assertThat(FleetFile.member(hub, "hub-0").at(list).toString())
+              .contains("Description 3", "has displaced the file"));
     }
   }
 }

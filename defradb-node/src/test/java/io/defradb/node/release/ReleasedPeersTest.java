@@ -198,10 +198,9 @@ record ReleasedPeersTest(NodeProgram sending, NodeProgram receiving) {
   private static void touchUntilReceived(
       NodeProcess from, NodeProcess to, String type, String docId) {
     long probe = System.nanoTime() & Integer.MAX_VALUE;
-    Replicas.eventually(
-        () -> {
-          from.update(NOBODY, type, docId, "probe:" + probe);
-          assertThat(Replicas.rows(to, NOBODY, type, "_docID probe")).contains(docId + " " + probe);
-        });
+    Replicas.eventually(() -> {
+      from.update(NOBODY, type, docId, "probe:" + probe);
+      assertThat(Replicas.rows(to, NOBODY, type, "_docID probe")).contains(docId + " " + probe);
+    });
   }
 }

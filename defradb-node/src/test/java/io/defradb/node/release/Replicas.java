@@ -38,11 +38,10 @@ final class Replicas {
   /** Waits until each node shows the reader exactly these documents. */
   void awaitRows(Person reader, String type, String fields, String... expected) {
     for (NodeProcess node : nodes) {
-      eventually(
-          () ->
-              assertThat(rows(node, reader, type, fields))
-                  .as("%s at %s", type, node)
-                  .containsExactlyInAnyOrder(expected));
+      eventually(() ->
+          assertThat(rows(node, reader, type, fields))
+              .as("%s at %s", type, node)
+              .containsExactlyInAnyOrder(expected));
     }
   }
 
@@ -51,19 +50,18 @@ final class Replicas {
     awaitRows(reader, type, fields, expected);
     NodeProcess first = nodes.get(0);
     for (NodeProcess other : nodes.subList(1, nodes.size())) {
-      eventually(
-          () -> {
-            assertThat(commits(other, reader, type))
-                .as("commits of %s at %s and %s", type, other, first)
-                .isNotEmpty()
-                .isEqualTo(commits(first, reader, type));
-            if (hasDigests(first) && hasDigests(other)) {
-              assertThat(digest(other, reader, type))
-                  .as("digest of %s at %s and %s", type, other, first)
-                  .isNotEmpty()
-                  .isEqualTo(digest(first, reader, type));
-            }
-          });
+      eventually(() -> {
+        assertThat(commits(other, reader, type))
+            .as("commits of %s at %s and %s", type, other, first)
+            .isNotEmpty()
+            .isEqualTo(commits(first, reader, type));
+        if (hasDigests(first) && hasDigests(other)) {
+          assertThat(digest(other, reader, type))
+              .as("digest of %s at %s and %s", type, other, first)
+              .isNotEmpty()
+              .isEqualTo(digest(first, reader, type));
+        }
+      });
     }
   }
 

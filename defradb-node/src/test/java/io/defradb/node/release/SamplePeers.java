@@ -98,10 +98,9 @@ record SamplePeers(NodeProcess node, NodeProcess peer) {
     peer.graphql("mutation{create_Letter(encrypt:true,input:{text:'sealed'}){_docID}}");
     peer.addSchema(LATER_FIELD);
     peer.create(NOBODY, "Draft", "name:'draft',later:'waiting'");
-    eventually(
-        () ->
-            assertThat(peer.get("/p2p/status").findValuesAsText("Cause"))
-                .contains("missing_key", "missing_field"));
+    eventually(() ->
+        assertThat(peer.get("/p2p/status").findValuesAsText("Cause"))
+            .contains("missing_key", "missing_field"));
     peer.administer(
         "DELETE",
         "/p2p/replicators",

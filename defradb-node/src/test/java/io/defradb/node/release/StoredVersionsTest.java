@@ -98,11 +98,10 @@ class StoredVersionsTest {
       TestNodes.sendRequest(node, "POST", rotation, "");
       await()
           .atMost(Duration.ofMinutes(2))
-          .until(
-              () ->
-                  TestNodes.sendRequest(node, "GET", rotation, "")
-                      .body()
-                      .contains("\"oldKeyNeeded\":false"));
+          .until(() ->
+              TestNodes.sendRequest(node, "GET", rotation, "")
+                  .body()
+                  .contains("\"oldKeyNeeded\":false"));
       digests = TestNodes.sendRequest(node, "GET", "/api/v0/p2p/digest", "").body();
     }
 

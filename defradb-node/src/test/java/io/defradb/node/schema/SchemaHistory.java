@@ -87,10 +87,9 @@ final class SchemaHistory {
   private Link newLink(Type host, Type target) {
     boolean isFirst =
         model.links.stream()
-            .noneMatch(
-                it ->
-                    (it.host.equals(host) && it.target.equals(target))
-                        || (it.host.equals(target) && it.target.equals(host)));
+            .noneMatch(it ->
+                (it.host.equals(host) && it.target.equals(target))
+                    || (it.host.equals(target) && it.target.equals(host)));
     counter++;
     var link =
         new Link(
@@ -115,10 +114,9 @@ final class SchemaHistory {
 
   private void add(Map<Type, String> fields, @Nullable Type added) throws Exception {
     var definitions = new ArrayList<String>();
-    fields.forEach(
-        (type, text) ->
-            definitions.add(
-                "%stype %s {%s}".formatted(type.equals(added) ? "" : "extend ", type.name, text)));
+    fields.forEach((type, text) ->
+        definitions.add(
+            "%stype %s {%s}".formatted(type.equals(added) ? "" : "extend ", type.name, text)));
     Collections.shuffle(definitions, random);
     node.add(String.join(" ", definitions)).accepted();
   }
@@ -274,9 +272,8 @@ final class SchemaHistory {
     }
     String id = choice < 3 ? "" : any(type.documents.keySet());
     Map<String, Object> values = new LinkedHashMap<>();
-    type.isInt.forEach(
-        (field, isInt) ->
-            values.put(field, isInt ? random.nextInt(5) : any(List.of("a", "b", "c"))));
+    type.isInt.forEach((field, isInt) ->
+        values.put(field, isInt ? random.nextInt(5) : any(List.of("a", "b", "c"))));
     values.put("k", ++counter);
     boolean isTaken = false;
     for (Link link : model.linksOf(type)) {
@@ -288,10 +285,8 @@ final class SchemaHistory {
       }
     }
     var input = new StringBuilder();
-    values.forEach(
-        (field, value) ->
-            input.append(
-                field + ": " + (value instanceof String ? "'" + value + "' " : value + " ")));
+    values.forEach((field, value) ->
+        input.append(field + ": " + (value instanceof String ? "'" + value + "' " : value + " ")));
     String mutation =
         id.isEmpty()
             ? "create_" + type.name + "("

@@ -92,12 +92,11 @@ final class SchemaModel {
   private static void compareDocuments(SchemaClient node, Type type) throws Exception {
     for (String field : type.isInt.keySet()) {
       var expected = new ArrayList<String>();
-      type.documents.forEach(
-          (id, values) -> {
-            if (values.get(field) != null) {
-              expected.add(id + " " + values.get(field));
-            }
-          });
+      type.documents.forEach((id, values) -> {
+        if (values.get(field) != null) {
+          expected.add(id + " " + values.get(field));
+        }
+      });
       // The filter makes the query use an index if the field has one.
       String query =
           "{%s(filter: {%s: {%s}}) {_docID %2$s}}"
@@ -111,13 +110,12 @@ final class SchemaModel {
     String field = link.field;
     var forward = new ArrayList<String>();
     var linked = new ArrayList<String>();
-    link.host.documents.forEach(
-        (id, values) -> {
-          forward.add(id + " " + values.get(field) + " " + linkedNumber(link, values));
-          if (linkedNumber(link, values) != null) {
-            linked.add(id);
-          }
-        });
+    link.host.documents.forEach((id, values) -> {
+      forward.add(id + " " + values.get(field) + " " + linkedNumber(link, values));
+      if (linkedNumber(link, values) != null) {
+        linked.add(id);
+      }
+    });
     assertRows(
         node,
         "{%s {_docID %s_id %2$s {k}}}".formatted(link.host.name, field),
@@ -152,9 +150,8 @@ final class SchemaModel {
         "{%s {k %s}}".formatted(view.name(), link == null ? "" : "inside {k}"),
         row -> text(row, "/k") + " " + text(row, "/inside/k"),
         view.root().documents.values().stream()
-            .map(
-                values ->
-                    values.get("k") + " " + (link == null ? null : linkedNumber(link, values)))
+            .map(values ->
+                values.get("k") + " " + (link == null ? null : linkedNumber(link, values)))
             .toList());
   }
 

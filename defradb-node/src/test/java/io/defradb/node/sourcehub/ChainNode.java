@@ -167,10 +167,9 @@ final class ChainNode implements AutoCloseable {
     await()
         .atMost(PATIENCE)
         .ignoreExceptions()
-        .until(
-            () ->
-                !started.isAlive()
-                    || call(Person.NOBODY, "GET", "/collections", "").statusCode() == 200);
+        .until(() ->
+            !started.isAlive()
+                || call(Person.NOBODY, "GET", "/collections", "").statusCode() == 200);
     assertThat(started.isAlive()).as(Files.readString(log)).isTrue();
     return this;
   }

@@ -61,12 +61,8 @@ class SourceHubFaultsTest extends ChainTests {
                 "{\"collectionName\":\"Note\",\"docIDs\":[\"" + docId + "\"],\"timeout\":\"1s\"}"));
     Map<String, CompletableFuture<HttpResponse<String>>> responses = sendAll(home, docId, cid);
 
-    responses.forEach(
-        (way, response) ->
-            assertThat(response.join().body())
-                .as(way)
-                .contains("SourceHub")
-                .doesNotContain(SECRET));
+    responses.forEach((way, response) ->
+        assertThat(response.join().body()).as(way).contains("SourceHub").doesNotContain(SECRET));
     assertThat(responses.get("query").join().statusCode()).isEqualTo(503);
     assertThat(root.resolve("export")).doesNotExist();
     assertThat(root.resolve("history")).doesNotExist();
@@ -81,9 +77,8 @@ class SourceHubFaultsTest extends ChainTests {
     await().atMost(PATIENCE).until(() -> home.query(ANN, "{Note{text}}").contains(SECRET));
     peer.awaitTexts(peer.self, SECRET);
     sendAll(home, docId, cid)
-        .forEach(
-            (way, response) ->
-                assertThat(response.join().body()).as(way).doesNotContain("SourceHub", "errors"));
+        .forEach((way, response) ->
+            assertThat(response.join().body()).as(way).doesNotContain("SourceHub", "errors"));
     assertThat(root.resolve("export")).content().contains(SECRET);
     assertThat(home.texts(BOB)).isEmpty();
   }
@@ -99,12 +94,10 @@ class SourceHubFaultsTest extends ChainTests {
             "past state", "{Note(cid:'" + cid + "'){text}}",
             "view", "{Texts{text}}",
             "mutation", "mutation{update_Note(docID:'" + docId + "',input:{title:'t'}){text}}")
-        .forEach(
-            (way, graphql) ->
-                responses.put(
-                    way,
-                    ChainNode.send(
-                        home.request(ANN, "POST", "/graphql", ChainNode.body(graphql)))));
+        .forEach((way, graphql) ->
+            responses.put(
+                way,
+                ChainNode.send(home.request(ANN, "POST", "/graphql", ChainNode.body(graphql)))));
     for (String path :
         List.of(
             "/collections/Note",

@@ -34,11 +34,10 @@ class SourceHubPeersTest extends ChainTests {
         .atMost(PATIENCE)
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(500))
-        .until(
-            () -> {
-              home.update(NOBODY, docId, "title:'" + title + attempts.incrementAndGet() + "'");
-              return peer.query(NOBODY, "{Note{title}}").contains(title);
-            });
+        .until(() -> {
+          home.update(NOBODY, docId, "title:'" + title + attempts.incrementAndGet() + "'");
+          return peer.query(NOBODY, "{Note{title}}").contains(title);
+        });
   }
 
   @ParameterizedTest

@@ -78,10 +78,9 @@ class BoundedDeviceTest {
     for (int from = 0; from < count; from += BATCH) {
       String operations =
           IntStream.range(from, from + BATCH)
-              .mapToObj(
-                  n ->
-                      "{'op':'upsert','collection':'Reading','offset':%1$d,'key':{'sensor':'pump','n':%2$d},'document':{'value':%1$d}}"
-                          .formatted(n, key.applyAsInt(n)))
+              .mapToObj(n ->
+                  "{'op':'upsert','collection':'Reading','offset':%1$d,'key':{'sensor':'pump','n':%2$d},'document':{'value':%1$d}}"
+                      .formatted(n, key.applyAsInt(n)))
               .collect(Collectors.joining(","));
       String batch =
           "{'position':{'sink':'s','clusterId':'c','topic':'t','topicId':'t','partition':0},'digest':'d','operations':[%s]}";

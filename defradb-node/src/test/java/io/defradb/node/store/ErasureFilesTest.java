@@ -132,10 +132,9 @@ class ErasureFilesTest {
     String order = order(node, docId);
     await()
         .atMost(PATIENCE)
-        .untilAsserted(
-            () ->
-                assertThat(send(node, "GET", "/erasure/orders/" + order, ""))
-                    .contains("\"complete\":true"));
+        .untilAsserted(() ->
+            assertThat(send(node, "GET", "/erasure/orders/" + order, ""))
+                .contains("\"complete\":true"));
   }
 
   /** Returns the files of a running node that contain a text. */
@@ -177,12 +176,11 @@ class ErasureFilesTest {
     for (DefraNode node : List.of(edge, hub)) {
       await()
           .atMost(PATIENCE)
-          .untilAsserted(
-              () -> {
-                assertThat(TestNodes.graphql(node, "{Customer{email}}")).contains(kept);
-                String notes = TestNodes.graphql(node, "{commits(fieldName:\\\"note\\\"){cid}}");
-                assertThat(JSON.readTree(notes).at("/data/commits")).hasSize(3);
-              });
+          .untilAsserted(() -> {
+            assertThat(TestNodes.graphql(node, "{Customer{email}}")).contains(kept);
+            String notes = TestNodes.graphql(node, "{commits(fieldName:\\\"note\\\"){cid}}");
+            assertThat(JSON.readTree(notes).at("/data/commits")).hasSize(3);
+          });
     }
     send(
         hub,

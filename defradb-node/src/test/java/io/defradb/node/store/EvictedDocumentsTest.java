@@ -137,11 +137,10 @@ class EvictedDocumentsTest {
     hub.close();
     await()
         .atMost(PATIENCE)
-        .until(
-            () ->
-                edge.send("GET", "/p2p/status", "")
-                    .findValuesAsText("Connected")
-                    .equals(List.of("false")));
+        .until(() ->
+            edge.send("GET", "/p2p/status", "")
+                .findValuesAsText("Connected")
+                .equals(List.of("false")));
   }
 
   private void evictAll(String collection) throws Exception {

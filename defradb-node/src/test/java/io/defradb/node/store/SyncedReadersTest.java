@@ -132,12 +132,11 @@ class SyncedReadersTest {
   @Test
   void givenAGraphqlSubscription_thenItsEventsAreSynced() throws Exception {
     try (var events = new EventReader(node, "subscription { T(filter: {n: {_gt: 0}}) { n } }")) {
-      assertSyncedFor(
-          n ->
-              await()
-                  .pollDelay(Duration.ZERO)
-                  .pollInterval(Duration.ofMillis(1))
-                  .until(() -> events.next().contains("\"n\":" + n + "}")));
+      assertSyncedFor(n ->
+          await()
+              .pollDelay(Duration.ZERO)
+              .pollInterval(Duration.ofMillis(1))
+              .until(() -> events.next().contains("\"n\":" + n + "}")));
     }
   }
 

@@ -88,10 +88,9 @@ public final class Library implements AutoCloseable {
         "POST",
         "/collections/Book",
         IntStream.range(from, to)
-            .mapToObj(
-                n ->
-                    "{'n':%d,'title':'book %d%s','sold':1,'author_id':'%s'}"
-                        .formatted(n, n, " and more".repeat(20), author))
+            .mapToObj(n ->
+                "{'n':%d,'title':'book %d%s','sold':1,'author_id':'%s'}"
+                    .formatted(n, n, " and more".repeat(20), author))
             .collect(Collectors.joining(",", "[", "]")));
     mutate(node, "update_Book(filter:{n:{_lt:10}},input:{sold:2})");
     for (int i = 0; i < 3; i++) {

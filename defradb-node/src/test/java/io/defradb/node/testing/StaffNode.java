@@ -36,11 +36,12 @@ public final class StaffNode implements AutoCloseable {
     assertThat(
             staff.addSchema(
                 """
-        type Team { title: String members: [Employee] }
-        type Employee LINK {
-          name: String %s age: Int @index team: Team grade: Int @permission(update: 'set_pay')
-          salary: Int SECRET review: String SECRET scores: [Int] SECRET
-        }"""
+                type Team { title: String members: [Employee] }
+                type Employee LINK {
+                  name: String %s age: Int @index team: Team grade: Int @permission(update: 'set_pay')
+                  salary: Int SECRET review: String SECRET scores: [Int] SECRET
+                }\
+                """
                     .formatted(nameDirective)))
         .contains("VersionID");
     return staff;

@@ -50,9 +50,10 @@ class DecimalRoutesTest {
   private static String batch(String value) {
     String name = Integer.toHexString(value.hashCode());
     return """
-        {'position': {'sink': '%1$s', 'clusterId': 'c', 'topic': 't', 'topicId': 'i', 'partition': 0},
-         'operations': [{'op': 'upsert', 'collection': 'T', 'offset': 0, 'key': {'name': '%1$s'},
-                         'document': {'v': %2$s}}]}"""
+    {'position': {'sink': '%1$s', 'clusterId': 'c', 'topic': 't', 'topicId': 'i', 'partition': 0},
+     'operations': [{'op': 'upsert', 'collection': 'T', 'offset': 0, 'key': {'name': '%1$s'},
+                     'document': {'v': %2$s}}]}\
+    """
         .formatted(name, value);
   }
 

@@ -197,9 +197,10 @@ class ValueRoutesTest {
 
   private String batch(String name, ValueSample sample) {
     return """
-        {"position":{"sink":"s","clusterId":"c","topic":"t","topicId":"i","partition":0},
-         "operations":[{"op":"upsert","collection":"T","offset":%d,"key":{"name":"%s"},
-                        "document":%s}]}"""
+    {"position":{"sink":"s","clusterId":"c","topic":"t","topicId":"i","partition":0},
+     "operations":[{"op":"upsert","collection":"T","offset":%d,"key":{"name":"%s"},
+                    "document":%s}]}\
+    """
         .formatted(offset++, name, json(name, sample));
   }
 

@@ -126,11 +126,10 @@ record ValueSample(
     if (element != null) {
       return list(
           kind,
-          Stream.generate(
-                  () ->
-                      random.nextInt(8) == 0
-                          ? of(element, "null", kind.hasNillableElements() ? "null" : null)
-                          : random(element, random))
+          Stream.generate(() ->
+                  random.nextInt(8) == 0
+                      ? of(element, "null", kind.hasNillableElements() ? "null" : null)
+                      : random(element, random))
               .limit(random.nextInt(4))
               .toList());
     }

@@ -58,11 +58,9 @@ record RemoteDocuments(DefraClient client, @Nullable RemoteTransaction transacti
     }
     description
         .at("/version/Indexes")
-        .forEach(
-            index ->
-                type.addIndex(
-                    index.path("Fields").findValuesAsText("Name"),
-                    index.path("Unique").asBoolean()));
+        .forEach(index ->
+            type.addIndex(
+                index.path("Fields").findValuesAsText("Name"), index.path("Unique").asBoolean()));
     return type;
   }
 
@@ -117,10 +115,9 @@ record RemoteDocuments(DefraClient client, @Nullable RemoteTransaction transacti
               .collect(Collectors.joining(" "));
       String selections =
           filters.keySet().stream()
-              .map(
-                  it ->
-                      "%1$s: %2$s(filter: $%1$s, limit: 2) { _docID %3$s }"
-                          .formatted(it, collection, String.join(" ", fields.keySet())))
+              .map(it ->
+                  "%1$s: %2$s(filter: $%1$s, limit: 2) { _docID %3$s }"
+                      .formatted(it, collection, String.join(" ", fields.keySet())))
               .collect(Collectors.joining(" "));
       Map<?, ?> data = query("query(" + variables + ") { " + selections + " }", filters);
       for (String alias : filters.keySet()) {

@@ -99,14 +99,13 @@ public record LogicalType(Base base, int size, @Nullable Integer scale) {
         Arrays.stream(Base.values())
             .filter(it -> it.text().equals(name))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    invalid(
-                        "unknown logical type: use one of "
-                            + Arrays.stream(Base.values())
-                                .map(Base::text)
-                                .collect(Collectors.joining(", ")),
-                        text));
+            .orElseThrow(() ->
+                invalid(
+                    "unknown logical type: use one of "
+                        + Arrays.stream(Base.values())
+                            .map(Base::text)
+                            .collect(Collectors.joining(", ")),
+                    text));
     String digits = parts.group(2);
     String scale = parts.group(3);
     if (digits == null && !base.hasLength()) {

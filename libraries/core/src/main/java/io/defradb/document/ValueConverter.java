@@ -45,16 +45,15 @@ public enum ValueConverter {
       throw wrongType("object", input);
     }
     Map<String, Value> fields = new LinkedHashMap<>();
-    members.forEach(
-        (key, member) -> {
-          String name = (String) key;
-          FieldKind kind = kinds.kindOf(name);
-          if (kind == null) {
-            throw new DefraException(
-                ErrorCode.FIELD_NOT_FOUND, "the given field does not exist", "Name", name);
-          }
-          fields.put(name, field(name, kind, member));
-        });
+    members.forEach((key, member) -> {
+      String name = (String) key;
+      FieldKind kind = kinds.kindOf(name);
+      if (kind == null) {
+        throw new DefraException(
+            ErrorCode.FIELD_NOT_FOUND, "the given field does not exist", "Name", name);
+      }
+      fields.put(name, field(name, kind, member));
+    });
     return fields;
   }
 

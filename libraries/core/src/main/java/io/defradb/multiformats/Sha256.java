@@ -9,14 +9,13 @@ import java.security.NoSuchAlgorithmException;
  */
 public final class Sha256 {
   private static final ThreadLocal<MessageDigest> DIGEST =
-      ThreadLocal.withInitial(
-          () -> {
-            try {
-              return MessageDigest.getInstance("SHA-256");
-            } catch (NoSuchAlgorithmException e) {
-              throw new AssertionError("every JDK has SHA-256", e);
-            }
-          });
+      ThreadLocal.withInitial(() -> {
+        try {
+          return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+          throw new AssertionError("every JDK has SHA-256", e);
+        }
+      });
 
   private Sha256() {}
 

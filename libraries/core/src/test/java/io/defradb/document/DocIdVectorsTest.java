@@ -86,10 +86,9 @@ class DocIdVectorsTest {
           .as(name)
           .isEqualTo(golden.get("docID").asText());
       Map<String, String> deltas = new LinkedHashMap<>();
-      fields.forEach(
-          (field, value) ->
-              deltas.put(
-                  field, HexFormat.of().formatHex(ValueCbor.encode(kinds.kindOf(field), value))));
+      fields.forEach((field, value) ->
+          deltas.put(
+              field, HexFormat.of().formatHex(ValueCbor.encode(kinds.kindOf(field), value))));
       Map<String, String> expected = new HashMap<>();
       golden
           .get("fieldDeltas")

@@ -15,24 +15,24 @@ class HttpProxyTest {
       delimiter = '|',
       textBlock =
           """
-      ''                  | hub.example.org | true
-      ''                  | localhost       | false
-      ''                  | 127.0.0.5       | false
-      ''                  | [::1]           | false
-      *                   | hub.example.org | false
-      a.test, example.org | HUB.example.org | false
-      .example.org        | example.org     | false
-      *.example.org       | hub.example.org | false
-      example.org         | badexample.org  | true
-      example.org:443     | example.org     | false
-      example.org:80      | example.org     | true
-      10.0.0.0/8          | 10.200.0.1      | false
-      10.0.0.0/9          | 10.200.0.1      | true
-      10.0.0.1            | 10.0.0.1        | false
-      0.1                 | 10.0.0.1        | true
-      fd00::/8            | fd12::1         | false
-      fd00::/8            | 10.0.0.1        | true
-      """)
+          ''                  | hub.example.org | true
+          ''                  | localhost       | false
+          ''                  | 127.0.0.5       | false
+          ''                  | [::1]           | false
+          *                   | hub.example.org | false
+          a.test, example.org | HUB.example.org | false
+          .example.org        | example.org     | false
+          *.example.org       | hub.example.org | false
+          example.org         | badexample.org  | true
+          example.org:443     | example.org     | false
+          example.org:80      | example.org     | true
+          10.0.0.0/8          | 10.200.0.1      | false
+          10.0.0.0/9          | 10.200.0.1      | true
+          10.0.0.1            | 10.0.0.1        | false
+          0.1                 | 10.0.0.1        | true
+          fd00::/8            | fd12::1         | false
+          fd00::/8            | 10.0.0.1        | true
+          """)
   void givenNoProxy_thenOnlyOtherHostsUseTheProxy(String noProxy, String host, boolean isServed) {
     assertThat(HttpProxy.parse("proxy:3128", noProxy).serves(host, 443)).isEqualTo(isServed);
   }

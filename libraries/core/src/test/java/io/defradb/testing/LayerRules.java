@@ -88,11 +88,10 @@ public abstract class LayerRules {
 
   /** Reads the main classes of this module. The rules need only the names of other classes. */
   protected JavaClasses importClasses() {
-    return ArchConfiguration.withThreadLocalScope(
-        configuration -> {
-          configuration.setResolveMissingDependenciesFromClassPath(false);
-          return new ClassFileImporter().importPath("target/classes");
-        });
+    return ArchConfiguration.withThreadLocalScope(configuration -> {
+      configuration.setResolveMissingDependenciesFromClassPath(false);
+      return new ClassFileImporter().importPath("target/classes");
+    });
   }
 
   /** Returns whether the classes are only a part of the product, so that a rule may match none. */

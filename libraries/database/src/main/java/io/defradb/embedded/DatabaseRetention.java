@@ -77,10 +77,9 @@ public final class DatabaseRetention {
 
   void set(String collection, @Nullable RetentionPolicy policy) {
     requireNoTransaction.run();
-    open.use(
-        () -> {
-          retention.set(collection, policy);
-          return collection;
-        });
+    open.use(() -> {
+      retention.set(collection, policy);
+      return collection;
+    });
   }
 }

@@ -63,11 +63,10 @@ final class EmbeddedConflicts implements ChangeReader {
           Catalog catalog = transaction.catalog();
           catalog
               .activeByName(collection)
-              .ifPresent(
-                  it ->
-                      work.accept(
-                          new UnseenConflicts(transaction.local()),
-                          catalog.shortId(it.collectionId())));
+              .ifPresent(it ->
+                  work.accept(
+                      new UnseenConflicts(transaction.local()),
+                      catalog.shortId(it.collectionId())));
           return true;
         });
   }
@@ -99,19 +98,16 @@ final class EmbeddedConflicts implements ChangeReader {
       transaction
           .commits()
           .entry(pair.received())
-          .ifPresent(
-              entry ->
-                  entry.conflicts().stream()
-                      .filter(
-                          it ->
-                              it.other().equals(pair.own())
-                                  && version.indexOf(it.field()) >= 0
-                                  && !version.isSecret(it.field()))
-                      .forEach(
-                          it ->
-                              byMerge
-                                  .computeIfAbsent(entry.txnId(), any -> new ArrayList<>())
-                                  .add(toJson(version, pair, it))));
+          .ifPresent(entry ->
+              entry.conflicts().stream()
+                  .filter(it ->
+                      it.other().equals(pair.own())
+                          && version.indexOf(it.field()) >= 0
+                          && !version.isSecret(it.field()))
+                  .forEach(it ->
+                      byMerge
+                          .computeIfAbsent(entry.txnId(), any -> new ArrayList<>())
+                          .add(toJson(version, pair, it))));
     }
     return byMerge.values().stream()
         .map(conflicts -> Map.of("docID", docId.text(), "conflicts", conflicts))

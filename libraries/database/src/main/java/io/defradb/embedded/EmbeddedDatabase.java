@@ -98,13 +98,12 @@ public final class EmbeddedDatabase extends DatabaseSession implements AutoClose
    * @throws DefraException if thousands are open
    */
   public EmbeddedTransaction begin() {
-    return open.use(
-        () -> {
-          var transaction =
-              new EmbeddedTransaction(services(), engine.database().begin(false), open, joined);
-          open.add(transaction);
-          return transaction;
-        });
+    return open.use(() -> {
+      var transaction =
+          new EmbeddedTransaction(services(), engine.database().begin(false), open, joined);
+      open.add(transaction);
+      return transaction;
+    });
   }
 
   /**
@@ -151,25 +150,22 @@ public final class EmbeddedDatabase extends DatabaseSession implements AutoClose
     run(
         true,
         transaction -> Stream.of(collections).map(transaction.catalog()::requireByName).toList());
-    return open.use(
-        () -> {
-          FeedReader reader =
-              Positions.open(feed, from, Set.of(collections), services().principal());
-          var subscription = new ChangeSubscription(this, feed, reader, open);
-          open.add(subscription);
-          return subscription;
-        });
+    return open.use(() -> {
+      FeedReader reader = Positions.open(feed, from, Set.of(collections), services().principal());
+      var subscription = new ChangeSubscription(this, feed, reader, open);
+      open.add(subscription);
+      return subscription;
+    });
   }
 
   /** Opens the feed for a listener of a typed collection. */
   EmbeddedChanges changes(String collection, boolean isOfConflicts) {
-    return open.use(
-        () -> {
-          var reader =
-              new EmbeddedChanges(feed, open, collection, isOfConflicts, services().identity());
-          open.add(reader);
-          return reader;
-        });
+    return open.use(() -> {
+      var reader =
+          new EmbeddedChanges(feed, open, collection, isOfConflicts, services().identity());
+      open.add(reader);
+      return reader;
+    });
   }
 
   /**
@@ -178,9 +174,8 @@ public final class EmbeddedDatabase extends DatabaseSession implements AutoClose
    * fleet.
    */
   public SyncBuilder sync() {
-    return new SyncBuilder(
-        settings ->
-            new ResolvingSync(open.use(() -> syncStarter.start(settings)), services().resolvers()));
+    return new SyncBuilder(settings ->
+        new ResolvingSync(open.use(() -> syncStarter.start(settings)), services().resolvers()));
   }
 
   /** Returns the operations that bound and report the disk space of this database. */
@@ -211,12 +206,10 @@ public final class EmbeddedDatabase extends DatabaseSession implements AutoClose
   }
 
   private void export(Path file, boolean hasHistory) {
-    open.use(
-        () -> {
-          DatabaseBackup.export(
-              file, hasHistory, exports, engine.database(), services().principal());
-          return file;
-        });
+    open.use(() -> {
+      DatabaseBackup.export(file, hasHistory, exports, engine.database(), services().principal());
+      return file;
+    });
   }
 
   /**
@@ -229,11 +222,10 @@ public final class EmbeddedDatabase extends DatabaseSession implements AutoClose
    */
   public void importFrom(Path file) {
     requireNoTransaction();
-    open.use(
-        () -> {
-          DatabaseBackup.restore(file, transactions, services().principal());
-          return file;
-        });
+    open.use(() -> {
+      DatabaseBackup.restore(file, transactions, services().principal());
+      return file;
+    });
   }
 
   /**

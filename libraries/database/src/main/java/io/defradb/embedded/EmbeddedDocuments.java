@@ -49,11 +49,10 @@ record EmbeddedDocuments(DatabaseSession session) implements DocumentStore {
     }
     version
         .indexes()
-        .forEach(
-            index ->
-                type.addIndex(
-                    index.fields().stream().map(IndexDescription.IndexedField::name).toList(),
-                    index.isUnique()));
+        .forEach(index ->
+            type.addIndex(
+                index.fields().stream().map(IndexDescription.IndexedField::name).toList(),
+                index.isUnique()));
     return type;
   }
 
@@ -101,15 +100,14 @@ record EmbeddedDocuments(DatabaseSession session) implements DocumentStore {
             transaction.noteMissed(version, found.docId());
           }
           return Optional.ofNullable(found.live())
-              .map(
-                  document -> {
-                    transaction.noteRead(document);
-                    Map<String, Value> values = new HashMap<>();
-                    fields
-                        .keySet()
-                        .forEach(name -> values.put(name, document.value(version.indexOf(name))));
-                    return new Row(document.docId().text(), values);
-                  });
+              .map(document -> {
+                transaction.noteRead(document);
+                Map<String, Value> values = new HashMap<>();
+                fields
+                    .keySet()
+                    .forEach(name -> values.put(name, document.value(version.indexOf(name))));
+                return new Row(document.docId().text(), values);
+              });
         });
   }
 

@@ -93,13 +93,12 @@ public final class EmbeddedTransaction extends DatabaseSession implements OpenRe
           "nested work cannot commit; the outer transaction commits when its work returns");
     }
     try {
-      use(
-          () -> {
-            isEnded = true;
-            requireFailuresInspected();
-            scope.requireComplete();
-            transaction.commit();
-          });
+      use(() -> {
+        isEnded = true;
+        requireFailuresInspected();
+        scope.requireComplete();
+        transaction.commit();
+      });
     } catch (DefraException failure) {
       throw TransactionConflictException.translate(failure);
     } finally {
@@ -141,16 +140,15 @@ public final class EmbeddedTransaction extends DatabaseSession implements OpenRe
   }
 
   private void use(Runnable request) {
-    open.use(
-        () -> {
-          synchronized (this) {
-            if (isEnded) {
-              throw new IllegalStateException("the transaction has ended");
-            }
-            request.run();
-            return this;
-          }
-        });
+    open.use(() -> {
+      synchronized (this) {
+        if (isEnded) {
+          throw new IllegalStateException("the transaction has ended");
+        }
+        request.run();
+        return this;
+      }
+    });
   }
 
   /** Discards the changes unless they were committed. It may be called repeatedly. */

@@ -89,14 +89,13 @@ final class JavaValues {
   static Map<String, @Nullable Object> input(
       Map<String, ? extends @Nullable Object> values, String role) {
     var input = new LinkedHashMap<String, @Nullable Object>();
-    values.forEach(
-        (name, value) -> {
-          try {
-            input.put(name, input(value, 0));
-          } catch (DefraException rejected) {
-            throw rejected.with(role, name);
-          }
-        });
+    values.forEach((name, value) -> {
+      try {
+        input.put(name, input(value, 0));
+      } catch (DefraException rejected) {
+        throw rejected.with(role, name);
+      }
+    });
     return input;
   }
 

@@ -114,14 +114,13 @@ class ChangeSubscriptionTest {
   }
 
   private static CompletableFuture<Optional<DocumentChange>> next(ChangeSubscription changes) {
-    return CompletableFuture.supplyAsync(
-        () -> {
-          try {
-            return changes.next(LONG);
-          } catch (InterruptedException stop) {
-            throw new IllegalStateException(stop);
-          }
-        });
+    return CompletableFuture.supplyAsync(() -> {
+      try {
+        return changes.next(LONG);
+      } catch (InterruptedException stop) {
+        throw new IllegalStateException(stop);
+      }
+    });
   }
 
   @Test
@@ -137,13 +136,12 @@ class ChangeSubscriptionTest {
 
   @Test
   void givenMoreChangesThanMemoryHolds_whenTheyAreRead_thenNoneIsMissing() throws Exception {
-    database.transact(
-        transaction -> {
-          for (int i = 0; i < 1_000; i++) {
-            transaction.collection("Tree").create(Map.of("name", "Tree " + i));
-          }
-          return null;
-        });
+    database.transact(transaction -> {
+      for (int i = 0; i < 1_000; i++) {
+        transaction.collection("Tree").create(Map.of("name", "Tree " + i));
+      }
+      return null;
+    });
     try (ChangeSubscription changes = database.subscribe(ChangePosition.OLDEST)) {
       assertThat(all(changes))
           .extracting(DocumentChange::docId)

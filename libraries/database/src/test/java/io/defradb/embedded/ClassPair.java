@@ -127,11 +127,9 @@ final class ClassPair {
         JSON.objectNode().put("key", "k" + random.nextLong()).put("title", "t" + random.nextInt());
     members.stream()
         .filter(it -> it.isIn(version))
-        .forEach(
-            it ->
-                object.set(
-                    it.nameIn(version),
-                    random.nextInt(4) == 0 ? JSON.nullNode() : value(it, version)));
+        .forEach(it ->
+            object.set(
+                it.nameIn(version), random.nextInt(4) == 0 ? JSON.nullNode() : value(it, version)));
     return object;
   }
 

@@ -53,9 +53,9 @@ class ClassVersionsTest {
           Files.writeString(
                   folder.resolve("Seed" + seed + ".java"),
                   """
- import com.fasterxml.jackson.annotation.*; import io.defradb.objects.*; import java.util.*;
- public class Seed%d { public enum State1 { A, B } public enum State2 { A, B, C } %s %s }
- """
+                  import com.fasterxml.jackson.annotation.*; import io.defradb.objects.*; import java.util.*;
+                  public class Seed%d { public enum State1 { A, B } public enum State2 { A, B, C } %s %s }
+                  """
                       .formatted(seed, pair.source(1), pair.source(2)))
               .toString());
     }

@@ -139,12 +139,11 @@ class DecimalFieldsTest {
     db.addSchema(
         "type Shop { name: String sales: [Sale] } type Sale { total: String @decimal n: Int shop: Shop }");
     Map.of("a", "4.60", "b", "5.1", "c", "0.1")
-        .forEach(
-            (name, total) -> {
-              String shop = db.collection("Shop").create(Map.of("name", name));
-              sales.create(Map.of("total", total, "n", 1, "shop", shop));
-              sales.create(Map.of("total", total, "n", 2, "shop", shop));
-            });
+        .forEach((name, total) -> {
+          String shop = db.collection("Shop").create(Map.of("name", name));
+          sales.create(Map.of("total", total, "n", 1, "shop", shop));
+          sales.create(Map.of("total", total, "n", 2, "shop", shop));
+        });
 
     assertThat(
             query(
@@ -175,15 +174,15 @@ class DecimalFieldsTest {
       delimiter = '|',
       textBlock =
           """
-      type A { x: Float @decimal }                           | must be a String
-      type A { x: [String] @decimal }                        | must be a String
-      type A { x: String @decimal @generated }               | not generated
-      type A { x: String @decimal @key }                     | a key field cannot be decimal
-      type A { x: String @decimal @default(string: "none") } | must be a number
-      type A @decimal(fields: ["y"]) { x: String }           | does not have
-      type A { x: Decimal }                                  | String @decimal
-      type A { x: String @decimal } type Decimal { n: Int }  | decimal fields need a type of this name
-      """)
+          type A { x: Float @decimal }                           | must be a String
+          type A { x: [String] @decimal }                        | must be a String
+          type A { x: String @decimal @generated }               | not generated
+          type A { x: String @decimal @key }                     | a key field cannot be decimal
+          type A { x: String @decimal @default(string: "none") } | must be a number
+          type A @decimal(fields: ["y"]) { x: String }           | does not have
+          type A { x: Decimal }                                  | String @decimal
+          type A { x: String @decimal } type Decimal { n: Int }  | decimal fields need a type of this name
+          """)
   void givenAnInvalidDeclaration_thenItIsRejected(String sdl, String message) {
     assertThatThrownBy(() -> db.addSchema(sdl)).hasMessageContaining(message);
     assertThat(db.collectionNames()).isEmpty();

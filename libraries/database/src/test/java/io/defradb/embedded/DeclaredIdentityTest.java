@@ -139,14 +139,14 @@ class DeclaredIdentityTest {
       delimiter = '|',
       textBlock =
           """
-      type A { x: Float @key }                            | a key field must be
-      type A { x: Int @key @crdt(type: pcounter) }        | a key field must be
-      type A @key(fields: ["y"]) { x: Int }               | A.y
-      type A @key(fields: ["x", "x"]) { x: Int }          | twice
-      type A @key { x: Int }                              | needs a list
-      type A @key(fields: ["x"]) { x: Int y: Int @key }   | not on both
-      type A { x: Int @generated }                        | must be a String
-      """)
+          type A { x: Float @key }                            | a key field must be
+          type A { x: Int @key @crdt(type: pcounter) }        | a key field must be
+          type A @key(fields: ["y"]) { x: Int }               | A.y
+          type A @key(fields: ["x", "x"]) { x: Int }          | twice
+          type A @key { x: Int }                              | needs a list
+          type A @key(fields: ["x"]) { x: Int y: Int @key }   | not on both
+          type A { x: Int @generated }                        | must be a String
+          """)
   void givenAnInvalidDeclaration_thenNothingIsAdded(String sdl, String error) {
     assertThatThrownBy(() -> db.addSchema(sdl)).hasMessageContaining(error);
     assertThat(db.collectionNames()).isEmpty();

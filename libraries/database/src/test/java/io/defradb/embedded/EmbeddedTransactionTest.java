@@ -71,14 +71,11 @@ class EmbeddedTransactionTest {
 
   @Test
   void givenAFailedRequestOfTheDatabase_whenIgnoredInsideInTransaction_thenNothingIsCommitted() {
-    assertThatThrownBy(
-            () ->
-                database.inTransaction(
-                    transaction -> {
-                      accounts.update(account, Map.of("cents", 200));
-                      return database.execute(
-                          "mutation { create_Account(input: {cents: 0.5}) { cents } }");
-                    }))
+    assertThatThrownBy(() ->
+            database.inTransaction(transaction -> {
+              accounts.update(account, Map.of("cents", 200));
+              return database.execute("mutation { create_Account(input: {cents: 0.5}) { cents } }");
+            }))
         .hasMessageContaining("nothing was committed");
 
     assertThat(cents(database)).isEqualTo(500);
@@ -86,17 +83,14 @@ class EmbeddedTransactionTest {
 
   @Test
   void givenANestedTransact_whenItsWorkCallsCommit_thenTheOuterWorkIsNotCommitted() {
-    assertThatThrownBy(
-            () ->
-                database.inTransaction(
-                    outer -> {
-                      accounts.update(account, Map.of("cents", 200));
-                      return database.transact(
-                          nested -> {
-                            nested.commit();
-                            return null;
-                          });
-                    }))
+    assertThatThrownBy(() ->
+            database.inTransaction(outer -> {
+              accounts.update(account, Map.of("cents", 200));
+              return database.transact(nested -> {
+                nested.commit();
+                return null;
+              });
+            }))
         .hasMessageContaining("nested work cannot commit");
 
     assertThat(cents(database)).isEqualTo(500);
@@ -131,15 +125,14 @@ class EmbeddedTransactionTest {
   void givenAConflict_whenWorkIsTransacted_thenItIsRepeatedOnTheNewState() {
     var attempts = new AtomicInteger();
     long result =
-        database.transact(
-            transaction -> {
-              long before = cents(transaction);
-              if (attempts.incrementAndGet() == 1) {
-                accounts.update(account, Map.of("cents", 1000));
-              }
-              transaction.collection("Account").update(account, Map.of("cents", before + 1));
-              return before + 1;
-            });
+        database.transact(transaction -> {
+          long before = cents(transaction);
+          if (attempts.incrementAndGet() == 1) {
+            accounts.update(account, Map.of("cents", 1000));
+          }
+          transaction.collection("Account").update(account, Map.of("cents", before + 1));
+          return before + 1;
+        });
 
     assertThat(attempts).hasValue(2);
     assertThat(result).isEqualTo(1001);

@@ -94,12 +94,10 @@ public class ObjectCollectionsTest extends ObjectStoreTests {
   void givenSeveralThreads_whenTheyOpenAndUpdate_thenNoUpdateIsLost() {
     inThreads(() -> store.collection(Item.class).save(new Item("a", "", 0)));
     var items = store.collection(Item.class);
-    inThreads(
-        () ->
-            IntStream.range(0, 10)
-                .forEach(
-                    i ->
-                        items.update("a", item -> new Item("a", item.name + "x", item.stock + 1))));
+    inThreads(() ->
+        IntStream.range(0, 10)
+            .forEach(
+                i -> items.update("a", item -> new Item("a", item.name + "x", item.stock + 1))));
     assertThat(items.list()).containsExactly(new Item("a", "x".repeat(40), 40));
   }
 
@@ -113,13 +111,11 @@ public class ObjectCollectionsTest extends ObjectStoreTests {
   @Test
   void givenATransaction_whenItsWorkThrows_thenNothingIsStored() {
     var items = store.collection(Item.class);
-    assertThatThrownBy(
-            () ->
-                store.inTransaction(
-                    transaction -> {
-                      transaction.collection(Item.class).save(new Item("a", "tea", 1));
-                      return transaction.collection(Item.class).update("missing", item -> item);
-                    }))
+    assertThatThrownBy(() ->
+            store.inTransaction(transaction -> {
+              transaction.collection(Item.class).save(new Item("a", "tea", 1));
+              return transaction.collection(Item.class).update("missing", item -> item);
+            }))
         .hasMessageContaining("missing");
     assertThat(items.count()).isZero();
     store.inTransaction(
@@ -134,11 +130,10 @@ public class ObjectCollectionsTest extends ObjectStoreTests {
     try (Watch watch =
         items
             .where(gt(Item::stock, 0))
-            .watch(
-                list -> {
-                  results.add(list);
-                  throw new IllegalStateException("a faulty listener");
-                })) {
+            .watch(list -> {
+              results.add(list);
+              throw new IllegalStateException("a faulty listener");
+            })) {
       assertThat(results.poll(1, TimeUnit.MINUTES)).isEmpty();
       items.save(new Item("a", "sold out", 0));
       Item mug = items.save(new Item("b", "mug", 1));
@@ -147,10 +142,9 @@ public class ObjectCollectionsTest extends ObjectStoreTests {
       assertThat(results.poll(1, TimeUnit.MINUTES)).isEmpty();
     }
     await()
-        .until(
-            () ->
-                Thread.getAllStackTraces().keySet().stream()
-                    .noneMatch(thread -> thread.getName().equals("defradb-watch-Item")));
+        .until(() ->
+            Thread.getAllStackTraces().keySet().stream()
+                .noneMatch(thread -> thread.getName().equals("defradb-watch-Item")));
   }
 
   @Test

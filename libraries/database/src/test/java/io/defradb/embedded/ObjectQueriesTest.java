@@ -148,19 +148,17 @@ public class ObjectQueriesTest extends ObjectStoreTests {
     List<Entry> all =
         entries.saveAll(
             IntStream.range(0, 40)
-                .mapToObj(
-                    id ->
-                        new Entry(
-                            id,
-                            anyOrNull(numbers.values),
-                            anyOrNull(ratios.values),
-                            anyOrNull(WORDS),
-                            anyOrNull(COSTS),
-                            anyOrNull(days.values),
-                            anyOrNull(times.values),
-                            anyOrNull(List.of(List.of(), List.of(any(WORDS), any(WORDS)))),
-                            anyOrNull(
-                                List.of(new Part(anyOrNull(WORDS), anyOrNull(numbers.values))))))
+                .mapToObj(id ->
+                    new Entry(
+                        id,
+                        anyOrNull(numbers.values),
+                        anyOrNull(ratios.values),
+                        anyOrNull(WORDS),
+                        anyOrNull(COSTS),
+                        anyOrNull(days.values),
+                        anyOrNull(times.values),
+                        anyOrNull(List.of(List.of(), List.of(any(WORDS), any(WORDS)))),
+                        anyOrNull(List.of(new Part(anyOrNull(WORDS), anyOrNull(numbers.values))))))
                 .toList());
     for (int i = 0; i < Integer.getInteger("objects.queries", 100); i++) {
       Condition condition = condition(random.nextInt(3));

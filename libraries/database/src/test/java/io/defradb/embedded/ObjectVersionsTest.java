@@ -197,13 +197,12 @@ public class ObjectVersionsTest extends ObjectStoreTests {
 
     alarms.saveAll(
         IntStream.range(0, 300)
-            .mapToObj(
-                id -> {
-                  var silent = new Alarm();
-                  silent.id = id;
-                  silent.sound = null;
-                  return silent;
-                })
+            .mapToObj(id -> {
+              var silent = new Alarm();
+              silent.id = id;
+              silent.sound = null;
+              return silent;
+            })
             .toList());
 
     assertThat(alarms.where(eq(alarms.property("sound"), "bell")).list())
@@ -487,21 +486,18 @@ public class ObjectVersionsTest extends ObjectStoreTests {
                 List.of(),
                 Map.of("mon", new NewChore(null, "wash", false, "hot"))));
 
-    assertThatThrownBy(
-            () ->
-                older.update(
-                    1,
-                    it ->
-                        new OldPlan(
-                            1, List.of(), List.of(new OldChore(null, "paint", true)), it.days)))
+    assertThatThrownBy(() ->
+            older.update(
+                1,
+                it ->
+                    new OldPlan(1, List.of(), List.of(new OldChore(null, "paint", true)), it.days)))
         .hasMessageContaining("changed or replaced");
-    assertThatThrownBy(
-            () ->
-                older.update(
-                    1,
-                    it ->
-                        new OldPlan(
-                            1, it.open, it.done, Map.of("tue", new OldChore(null, "wash", true)))))
+    assertThatThrownBy(() ->
+            older.update(
+                1,
+                it ->
+                    new OldPlan(
+                        1, it.open, it.done, Map.of("tue", new OldChore(null, "wash", true)))))
         .hasMessageContaining("changed or replaced");
   }
 

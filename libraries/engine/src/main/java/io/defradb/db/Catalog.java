@@ -32,10 +32,9 @@ public interface Catalog {
    */
   default CollectionVersion requireByName(String name) {
     return activeByName(name)
-        .orElseThrow(
-            () ->
-                new DefraException(
-                    ErrorCode.COLLECTION_NOT_FOUND, "collection not found", "Name", name));
+        .orElseThrow(() ->
+            new DefraException(
+                ErrorCode.COLLECTION_NOT_FOUND, "collection not found", "Name", name));
   }
 
   /** Returns the active version of the collection. */

@@ -37,21 +37,19 @@ public record ConflictRetry(int retriesMax) {
 
   /** Runs {@code work} as {@link #run} does, without a result. */
   public void execute(Runnable work) {
-    run(
-        () -> {
-          work.run();
-          return true;
-        });
+    run(() -> {
+      work.run();
+      return true;
+    });
   }
 
   /** Makes a change in a transaction of its own and commits it, as {@link #run} does. */
   public void commit(Database database, Consumer<Transaction> change) {
-    execute(
-        () -> {
-          try (Transaction transaction = database.begin(false)) {
-            change.accept(transaction);
-            transaction.commit();
-          }
-        });
+    execute(() -> {
+      try (Transaction transaction = database.begin(false)) {
+        change.accept(transaction);
+        transaction.commit();
+      }
+    });
   }
 }

@@ -65,11 +65,10 @@ public record UnloggedRights(Transaction transaction) {
   /** Returns up to {@code max} changes after a stamp, oldest first. */
   public List<Change> after(long stamp, int max) {
     return CHANGES.page(transaction.local(), stamp, max).entrySet().stream()
-        .map(
-            entry -> {
-              String[] name = entry.getValue().split("\0", 2);
-              return new Change(entry.getKey(), name[0], new DocId(name[1]));
-            })
+        .map(entry -> {
+          String[] name = entry.getValue().split("\0", 2);
+          return new Change(entry.getKey(), name[0], new DocId(name[1]));
+        })
         .toList();
   }
 

@@ -93,12 +93,11 @@ final class BackgroundWork implements Retention.Worker, AutoCloseable {
 
   @Override
   public void wake() {
-    retaining.request(
-        () -> {
-          while (retention.step()) {
-            check();
-          }
-        });
+    retaining.request(() -> {
+      while (retention.step()) {
+        check();
+      }
+    });
   }
 
   @Override

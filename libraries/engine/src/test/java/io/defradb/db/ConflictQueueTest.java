@@ -34,14 +34,13 @@ class ConflictQueueTest {
 
   @Test
   void givenEndlessConflicts_whenTheRetriesAreUsed_thenTheConflictIsThrown() {
-    assertThatThrownBy(
-            () ->
-                queue.run(
-                    2,
-                    () -> {
-                      counter.incrementAndGet();
-                      throw conflict();
-                    }))
+    assertThatThrownBy(() ->
+            queue.run(
+                2,
+                () -> {
+                  counter.incrementAndGet();
+                  throw conflict();
+                }))
         .hasMessage("conflict");
     assertThat(counter).hasValue(3);
   }

@@ -15,31 +15,28 @@ class BackgroundWorkerTest {
   private void runToItsEnd(Runnable work) throws InterruptedException {
     var started = new CountDownLatch(1);
     try (var worker = new BackgroundWorker("test", "Sorting", failures, () -> {})) {
-      worker.request(
-          () -> {
-            started.countDown();
-            work.run();
-          });
+      worker.request(() -> {
+        started.countDown();
+        work.run();
+      });
       assertThat(started.await(1, TimeUnit.MINUTES)).isTrue();
     }
   }
 
   @Test
   void givenWork_whenItThrowsAnError_thenItIsCounted() throws InterruptedException {
-    runToItsEnd(
-        () -> {
-          throw new StackOverflowError();
-        });
+    runToItsEnd(() -> {
+      throw new StackOverflowError();
+    });
 
     assertThat(failures.counts()).containsEntry("Sorting", 1L);
   }
 
   @Test
   void givenWork_whenItIsCancelled_thenItIsNoFailure() throws InterruptedException {
-    runToItsEnd(
-        () -> {
-          throw new CancellationException();
-        });
+    runToItsEnd(() -> {
+      throw new CancellationException();
+    });
 
     assertThat(failures.counts()).containsEntry("Sorting", 0L);
   }

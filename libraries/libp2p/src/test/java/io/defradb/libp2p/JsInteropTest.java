@@ -69,13 +69,11 @@ class JsInteropTest {
     await()
         .atMost(PATIENCE)
         .ignoreExceptions() // its peer store may not have us yet
-        .untilAsserted(
-            () ->
-                assertThat(
-                        peer.call("protocols", Map.of("peer", host.id().toString()))
-                            .get("protocols"))
-                    .extracting(JsonNode::asText)
-                    .contains(protocols));
+        .untilAsserted(() ->
+            assertThat(
+                    peer.call("protocols", Map.of("peer", host.id().toString())).get("protocols"))
+                .extracting(JsonNode::asText)
+                .contains(protocols));
   }
 
   private Connection weDialIt() {
@@ -174,11 +172,10 @@ class JsInteropTest {
       await().atMost(PATIENCE).until(() -> !third.peers().protocols(peer.id()).isEmpty());
       await()
           .atMost(PATIENCE)
-          .untilAsserted(
-              () -> {
-                PeerAddresses found = TcpHosts.await(ours.find(third.id()));
-                assertThat(found.addresses()).containsAll(third.addresses());
-              });
+          .untilAsserted(() -> {
+            PeerAddresses found = TcpHosts.await(ours.find(third.id()));
+            assertThat(found.addresses()).containsAll(third.addresses());
+          });
       assertThat(peer.call("findNode", Map.of("peer", host.id().toString())).get("addresses"))
           .isNotEmpty();
       assertThat(TcpHosts.await(thirds.sizes())).isNotEmpty();

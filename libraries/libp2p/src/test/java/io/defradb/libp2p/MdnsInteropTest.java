@@ -94,11 +94,9 @@ class MdnsInteropTest {
     private static void awaitFound(Libp2p ours, String partnerId, Callable<String> foundByPartner) {
       await()
           .atMost(PATIENCE)
-          .until(
-              () ->
-                  ours.host().connections().stream()
-                      .anyMatch(
-                          it -> it.isOutbound() && it.remotePeer().toString().equals(partnerId)));
+          .until(() ->
+              ours.host().connections().stream()
+                  .anyMatch(it -> it.isOutbound() && it.remotePeer().toString().equals(partnerId)));
       await().atMost(PATIENCE).until(foundByPartner, ids -> ids.contains(ours.id().toString()));
     }
   }

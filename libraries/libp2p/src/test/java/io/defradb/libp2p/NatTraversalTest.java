@@ -71,11 +71,10 @@ class NatTraversalTest {
       assertThat(two.call("echo " + one.id())).isEqualTo("hello");
       await()
           .atMost(PATIENCE)
-          .untilAsserted(
-              () -> {
-                assertThat(two.call("ways " + one.id())).isEqualTo("direct");
-                assertThat(one.call("ways " + two.id())).isEqualTo("direct");
-              });
+          .untilAsserted(() -> {
+            assertThat(two.call("ways " + one.id())).isEqualTo("direct");
+            assertThat(one.call("ways " + two.id())).isEqualTo("direct");
+          });
       assertThat(two.call("echo " + one.id())).isEqualTo("hello");
       assertThat(one.call("echo " + two.id())).isEqualTo("hello");
     }
@@ -163,12 +162,11 @@ class NatTraversalTest {
       networks.changeAddress(1);
       await()
           .atMost(PATIENCE)
-          .untilAsserted(
-              () -> {
-                assertThat(two.call("echo " + one.id())).isEqualTo("hello");
-                assertThat(two.call("ways " + one.id())).isEqualTo("direct");
-                assertThat(two.call("remote " + one.id())).startsWith("/ip4/198.51.100.21/");
-              });
+          .untilAsserted(() -> {
+            assertThat(two.call("echo " + one.id())).isEqualTo("hello");
+            assertThat(two.call("ways " + one.id())).isEqualTo("direct");
+            assertThat(two.call("remote " + one.id())).startsWith("/ip4/198.51.100.21/");
+          });
     }
   }
 
@@ -288,10 +286,9 @@ class NatTraversalTest {
       own.call("connect " + address(server));
       await()
           .atMost(PATIENCE)
-          .untilAsserted(
-              () ->
-                  assertThat(own.call("reachable"))
-                      .isEqualTo("/ip4/" + HomeNetworks.PUBLIC_IP + "/udp/4002/quic-v1"));
+          .untilAsserted(() ->
+              assertThat(own.call("reachable"))
+                  .isEqualTo("/ip4/" + HomeNetworks.PUBLIC_IP + "/udp/4002/quic-v1"));
       assertThat(own.call("reachability")).isEqualTo("REACHABLE");
     }
   }

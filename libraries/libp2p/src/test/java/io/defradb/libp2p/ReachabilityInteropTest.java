@@ -69,12 +69,11 @@ class ReachabilityInteropTest {
       assertThat(js.call("addresses", Map.of()).toString()).doesNotContain(PUBLIC);
       await()
           .atMost(PATIENCE)
-          .untilAsserted(
-              () -> {
-                // As a server, js-libp2p may close the first connection before it has asked.
-                own.call("connect " + PUBLIC + "/p2p/" + js.id());
-                assertThat(js.call("addresses", Map.of()).toString()).contains(PUBLIC);
-              });
+          .untilAsserted(() -> {
+            // As a server, js-libp2p may close the first connection before it has asked.
+            own.call("connect " + PUBLIC + "/p2p/" + js.id());
+            assertThat(js.call("addresses", Map.of()).toString()).contains(PUBLIC);
+          });
     }
   }
 }

@@ -162,13 +162,12 @@ final class LocalDocumentAccess implements DocumentAccess {
     }
     int number =
         Policy.number(text, id, cache.parser())
-            .orElseThrow(
-                () ->
-                    new DefraException(
-                        ErrorCode.INVALID_ARGUMENT,
-                        "the policy ID belongs to another text",
-                        "PolicyID",
-                        id));
+            .orElseThrow(() ->
+                new DefraException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "the policy ID belongs to another text",
+                    "PolicyID",
+                    id));
     if (number <= lastNumber()) {
       throw new DefraException(
           ErrorCode.INVALID_ARGUMENT,

@@ -250,10 +250,9 @@ final class Relationships {
   void removeGrants(Target target) {
     stored.policy().relations(target.resource).stream()
         .filter(relation -> !stored.policy().isSubtracted(target.resource, relation))
-        .forEach(
-            relation ->
-                store.deleteAll(
-                    keys.relationships(stored.number(), target.resource, target.object, relation)));
+        .forEach(relation ->
+            store.deleteAll(
+                keys.relationships(stored.number(), target.resource, target.object, relation)));
   }
 
   /** Revokes all relations to an object, except that of its owner. */

@@ -98,11 +98,10 @@ final class LensInstance implements ItemSource {
 
   private void setArguments(String json) {
     ExportFunction setParam = function("set_param");
-    timed(
-        () -> {
-          long at = write(JSON, json.getBytes(StandardCharsets.UTF_8));
-          return read((int) setParam.apply(at)[0]);
-        });
+    timed(() -> {
+      long at = write(JSON, json.getBytes(StandardCharsets.UTF_8));
+      return read((int) setParam.apply(at)[0]);
+    });
   }
 
   @Override

@@ -66,16 +66,15 @@ public record CollectionVersion(
      */
     public Policy withFields(Map<String, FieldPolicy> more) {
       var all = new TreeMap<>(fields);
-      more.forEach(
-          (name, added) -> {
-            if (!all.computeIfAbsent(name, absent -> added).equals(added)) {
-              throw new DefraException(
-                  ErrorCode.INVALID_SCHEMA,
-                  "the @permission of a field cannot be changed",
-                  "Field",
-                  name);
-            }
-          });
+      more.forEach((name, added) -> {
+        if (!all.computeIfAbsent(name, absent -> added).equals(added)) {
+          throw new DefraException(
+              ErrorCode.INVALID_SCHEMA,
+              "the @permission of a field cannot be changed",
+              "Field",
+              name);
+        }
+      });
       return new Policy(id, resourceName, all);
     }
   }

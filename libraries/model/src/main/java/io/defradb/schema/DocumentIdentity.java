@@ -146,11 +146,10 @@ public record DocumentIdentity(
 
   private static CollectionField require(CollectionVersion type, String name) {
     return type.field(name)
-        .orElseThrow(
-            () ->
-                invalid(
-                    "@key, @generated, @decimal or @logical names a field that this version of the type does not have",
-                    type.name() + "." + name));
+        .orElseThrow(() ->
+            invalid(
+                "@key, @generated, @decimal or @logical names a field that this version of the type does not have",
+                type.name() + "." + name));
   }
 
   private static DefraException invalid(String text, String place) {

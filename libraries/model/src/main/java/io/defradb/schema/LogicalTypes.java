@@ -32,15 +32,14 @@ public record LogicalTypes(Map<String, LogicalType> byField) {
 
   /** Throws INVALID_SCHEMA if one of the proposed types would reject values of its predecessor. */
   public void requireWidenedBy(LogicalTypes proposed, String collection) {
-    proposed.byField.forEach(
-        (field, type) -> {
-          LogicalType former = byField.getOrDefault(field, type);
-          if (!former.union(type).equals(type)) {
-            throw invalid("a logical type can only be widened", collection, field)
-                .with("Type", former)
-                .with("Proposed", type);
-          }
-        });
+    proposed.byField.forEach((field, type) -> {
+      LogicalType former = byField.getOrDefault(field, type);
+      if (!former.union(type).equals(type)) {
+        throw invalid("a logical type can only be widened", collection, field)
+            .with("Type", former)
+            .with("Proposed", type);
+      }
+    });
   }
 
   /** Throws INVALID_VALUE unless a value fits the type of its field. */

@@ -56,11 +56,8 @@ public final class RelationCompletion {
         if (target != null && (version.isView() || !target.isView())) {
           var kind = new SchemaFieldKind.CollectionRef(target.collectionId(), named.isArray());
           fields.set(place, field.pairable(kind));
-          shared.replaceAll(
-              it ->
-                  it.name().equals(field.name())
-                      ? new SchemaField(it.name(), kind, it.crdt())
-                      : it);
+          shared.replaceAll(it ->
+              it.name().equals(field.name()) ? new SchemaField(it.name(), kind, it.crdt()) : it);
         }
       }
       if (field.isPrimary() && !version.isView()) {

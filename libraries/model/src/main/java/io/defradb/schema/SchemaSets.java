@@ -75,10 +75,9 @@ final class SchemaSets {
    */
   private void forgetWhatLeadsOut() {
     Map<String, Set<String>> referrers = new HashMap<>();
-    targets.forEach(
-        (name, list) ->
-            list.forEach(
-                target -> referrers.computeIfAbsent(target, key -> new HashSet<>()).add(name)));
+    targets.forEach((name, list) ->
+        list.forEach(
+            target -> referrers.computeIfAbsent(target, key -> new HashSet<>()).add(name)));
     var open = new ArrayDeque<>(targets.keySet());
     while (!open.isEmpty()) {
       String name = open.remove();

@@ -21,10 +21,9 @@ final class StronglyConnectedComponents {
   /** Returns the component number of each type that is a key of {@code targets}. */
   static Map<String, Integer> of(SortedMap<String, List<String>> targets) {
     Map<String, List<String>> reversed = new HashMap<>();
-    targets.forEach(
-        (name, list) ->
-            list.forEach(
-                target -> reversed.computeIfAbsent(target, key -> new ArrayList<>()).add(name)));
+    targets.forEach((name, list) ->
+        list.forEach(
+            target -> reversed.computeIfAbsent(target, key -> new ArrayList<>()).add(name)));
     Map<String, Integer> numbers = new HashMap<>();
     int last = 0;
     List<String> finished = finishOrder(targets);

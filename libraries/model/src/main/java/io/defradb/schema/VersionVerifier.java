@@ -121,12 +121,11 @@ public final class VersionVerifier {
     Set<SchemaField> keys =
         schema.fields().stream()
             .filter(field -> field.kind().isRelation())
-            .map(
-                field ->
-                    new SchemaField(
-                        RelationSides.keyName(field.name()),
-                        new SchemaFieldKind.Scalar(FieldKind.ID),
-                        CrdtType.LWW))
+            .map(field ->
+                new SchemaField(
+                    RelationSides.keyName(field.name()),
+                    new SchemaFieldKind.Scalar(FieldKind.ID),
+                    CrdtType.LWW))
             .collect(Collectors.toSet());
     int count = 0;
     while (!keys.isEmpty()
@@ -147,11 +146,10 @@ public final class VersionVerifier {
         && version.fields().stream()
             .noneMatch(field -> field.kind() instanceof SchemaFieldKind.Unknown)
         && schema.fields().stream()
-            .allMatch(
-                shared ->
-                    version
-                        .field(shared.name())
-                        .filter(field -> field.kind().isSame(shared.kind(), id))
-                        .isPresent());
+            .allMatch(shared ->
+                version
+                    .field(shared.name())
+                    .filter(field -> field.kind().isSame(shared.kind(), id))
+                    .isPresent());
   }
 }

@@ -51,11 +51,10 @@ class PackingNodeFactoryTest {
   void givenRandomNumbers_whenRead_thenEachKeepsItsValueAndType(long seed) throws IOException {
     var random = new Random(seed);
     assertReadAsUsual(
-        Stream.generate(
-                () ->
-                    random.nextBoolean()
-                        ? Long.toString(random.nextLong() >> random.nextInt(64))
-                        : Double.toString(random.nextGaussian() * Math.pow(10, random.nextInt(30))))
+        Stream.generate(() ->
+                random.nextBoolean()
+                    ? Long.toString(random.nextLong() >> random.nextInt(64))
+                    : Double.toString(random.nextGaussian() * Math.pow(10, random.nextInt(30))))
             .limit(1_000)
             .collect(Collectors.joining(",", "[", "]")));
   }

@@ -241,16 +241,15 @@ final class MessageWriter {
         .forEach(it -> byTopic.put(List.of(it.topic(), it.collection()), it));
     return byTopic.values().stream()
         .limit(SAMPLES_MAX)
-        .map(
-            it ->
-                new Rejection(
-                    it.number(),
-                    it.time(),
-                    it.topic(),
-                    it.collection(),
-                    it.reason(),
-                    it.payload().slice(0, Math.min(it.payload().length(), SAMPLE_BYTES_MAX)),
-                    it.size()))
+        .map(it ->
+            new Rejection(
+                it.number(),
+                it.time(),
+                it.topic(),
+                it.collection(),
+                it.reason(),
+                it.payload().slice(0, Math.min(it.payload().length(), SAMPLE_BYTES_MAX)),
+                it.size()))
         .toList();
   }
 

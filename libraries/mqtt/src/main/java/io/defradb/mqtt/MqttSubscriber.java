@@ -248,10 +248,8 @@ public final class MqttSubscriber implements MqttIntake {
     return writer.retry(
         sources
             .get()
-            .orElseThrow(
-                () ->
-                    new DefraException(
-                        ErrorCode.INVALID_ARGUMENT, "this node has no rules for MQTT")),
+            .orElseThrow(() ->
+                new DefraException(ErrorCode.INVALID_ARGUMENT, "this node has no rules for MQTT")),
         true,
         () -> {});
   }

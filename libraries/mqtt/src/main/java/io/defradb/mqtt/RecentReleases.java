@@ -36,12 +36,11 @@ final class RecentReleases {
   synchronized void noteBreak() {
     isAfterBreak = true;
     long now = System.nanoTime();
-    releasedNanos.forEach(
-        (id, nanos) -> {
-          if (now - nanos < WINDOW_NANOS) {
-            unconfirmed.add(id);
-          }
-        });
+    releasedNanos.forEach((id, nanos) -> {
+      if (now - nanos < WINDOW_NANOS) {
+        unconfirmed.add(id);
+      }
+    });
     releasedNanos.clear();
   }
 

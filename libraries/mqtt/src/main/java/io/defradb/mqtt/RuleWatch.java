@@ -142,41 +142,36 @@ final class RuleWatch {
    */
   synchronized List<String> warnings(Instant now) {
     Set<String> warnings = new LinkedHashSet<>();
-    rules.forEach(
-        (rule, tally) -> {
-          if (!rule.isOptional() && tally.messages >= MESSAGES_MIN && !tally.unseen.isEmpty()) {
-            warnings.add(
-                "no message of "
-                    + rule.topic()
-                    + " has had "
-                    + tally.unseen.stream()
-                        .map(rule.fields()::get)
-                        .collect(Collectors.joining(" or "))
-                    + ": check the paths in the rule, or add `optional: true` if your devices lack them");
-          }
-        });
+    rules.forEach((rule, tally) -> {
+      if (!rule.isOptional() && tally.messages >= MESSAGES_MIN && !tally.unseen.isEmpty()) {
+        warnings.add(
+            "no message of "
+                + rule.topic()
+                + " has had "
+                + tally.unseen.stream().map(rule.fields()::get).collect(Collectors.joining(" or "))
+                + ": check the paths in the rule, or add `optional: true` if your devices lack them");
+      }
+    });
     Set<String> ofTopics = new TreeSet<>();
-    streams.forEach(
-        (source, stream) -> {
-          if (stream.last.plus(NOTICE_AGE_MAX).isBefore(now)) {
-            return;
-          }
-          stream.fields.forEach(
-              (field, presence) -> {
-                if (presence.hasCeased()) {
-                  ofTopics.add(
-                      "messages of "
-                          + source.rule().topic()
-                          + " no longer have "
-                          + source.rule().fields().get(field)
-                          + ": if the firmware has renamed it, correct the rule");
-                }
-              });
-          if (!stream.timeFault.isEmpty()
-              && stream.timeFaults >= (stream.timeFault.contains(" h ") ? WRONG_TIMES_MIN : 1)) {
-            ofTopics.add("messages of " + source.rule().topic() + " have " + stream.timeFault);
-          }
-        });
+    streams.forEach((source, stream) -> {
+      if (stream.last.plus(NOTICE_AGE_MAX).isBefore(now)) {
+        return;
+      }
+      stream.fields.forEach((field, presence) -> {
+        if (presence.hasCeased()) {
+          ofTopics.add(
+              "messages of "
+                  + source.rule().topic()
+                  + " no longer have "
+                  + source.rule().fields().get(field)
+                  + ": if the firmware has renamed it, correct the rule");
+        }
+      });
+      if (!stream.timeFault.isEmpty()
+          && stream.timeFaults >= (stream.timeFault.contains(" h ") ? WRONG_TIMES_MIN : 1)) {
+        ofTopics.add("messages of " + source.rule().topic() + " have " + stream.timeFault);
+      }
+    });
     warnings.addAll(ofTopics);
     return List.copyOf(warnings);
   }

@@ -111,12 +111,11 @@ final class Subscriptions {
   List<String> warnings() {
     List<String> warnings = new ArrayList<>();
     if (System.nanoTime() - beginNanos > SILENCE_MAX.toNanos()) {
-      silent.forEach(
-          filter ->
-              warnings.add(
-                  "no message has matched "
-                      + filter
-                      + " yet: check the filter, and that the broker lets this node read the topics"));
+      silent.forEach(filter ->
+          warnings.add(
+              "no message has matched "
+                  + filter
+                  + " yet: check the filter, and that the broker lets this node read the topics"));
     }
     if (hasLowerQos) {
       warnings.add(
@@ -124,12 +123,11 @@ final class Subscriptions {
     }
     connection
         .sessionExpiry()
-        .ifPresent(
-            expiry ->
-                warnings.add(
-                    "the broker keeps waiting messages for "
-                        + expiry.toMinutes()
-                        + " minutes only, so a longer outage of this node loses them: raise its session expiry"));
+        .ifPresent(expiry ->
+            warnings.add(
+                "the broker keeps waiting messages for "
+                    + expiry.toMinutes()
+                    + " minutes only, so a longer outage of this node loses them: raise its session expiry"));
     return warnings;
   }
 
@@ -155,10 +153,9 @@ final class Subscriptions {
    */
   boolean checkSuccession() {
     boolean isDue =
-        database.read(
-            it ->
-                new StoredSession(it.local()).hadEmptyStart()
-                    && CommitRecovery.isReplacing(it.local()));
+        database.read(it ->
+            new StoredSession(it.local()).hadEmptyStart()
+                && CommitRecovery.isReplacing(it.local()));
     if (isDue) {
       ConflictRetry.OWN.commit(
           database,

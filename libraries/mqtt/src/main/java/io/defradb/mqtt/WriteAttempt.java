@@ -146,9 +146,8 @@ final class WriteAttempt {
             ? Occasion.RETAINED
             : delivery == Deliveries.Verdict.NEW ? Occasion.NEW : Occasion.DOUBTFUL;
     Result result = store(message, readings, any -> true, occasion, misfits);
-    result.reasons.forEach(
-        (collection, reason) ->
-            kept(Kind.REJECTED).add(message, packet.size(), collection, reason));
+    result.reasons.forEach((collection, reason) ->
+        kept(Kind.REJECTED).add(message, packet.size(), collection, reason));
     if (occasion == Occasion.NEW) {
       watch.note(message, readings);
       keepIfIncomplete(message, packet.size(), readings, any -> true, result);
@@ -164,13 +163,11 @@ final class WriteAttempt {
       Predicate<Reading> isChosen,
       Result result) {
     lacking(readings.stream().filter(isChosen).toList())
-        .forEach(
-            (collection, fields) -> {
-              if (!result.reasons.containsKey(collection)
-                  && size <= KeptMessages.PAYLOAD_BYTES_MAX) {
-                kept(Kind.INCOMPLETE).add(message, size, collection, String.join(",", fields));
-              }
-            });
+        .forEach((collection, fields) -> {
+          if (!result.reasons.containsKey(collection) && size <= KeptMessages.PAYLOAD_BYTES_MAX) {
+            kept(Kind.INCOMPLETE).add(message, size, collection, String.join(",", fields));
+          }
+        });
   }
 
   /** Returns the fields whose paths a message lacks, by collection. */
@@ -229,10 +226,9 @@ final class WriteAttempt {
     List<String> lacked = List.of(old.reason().split(",", -1));
     if (readings.stream()
         .filter(isOwn)
-        .noneMatch(
-            it ->
-                it instanceof Reading.Values found
-                    && !Collections.disjoint(found.values().keySet(), lacked))) {
+        .noneMatch(it ->
+            it instanceof Reading.Values found
+                && !Collections.disjoint(found.values().keySet(), lacked))) {
       return null;
     }
     Occasion occasion =
@@ -251,11 +247,10 @@ final class WriteAttempt {
     return size == message.payload().length()
         ? mapper.read(message)
         : mapper.rules(message.topic()).stream()
-            .<Reading>map(
-                rule ->
-                    rule.collection().isEmpty()
-                        ? new Reading.Empty(rule, Set.of())
-                        : new Reading.Unfit(rule, ifShortened))
+            .<Reading>map(rule ->
+                rule.collection().isEmpty()
+                    ? new Reading.Empty(rule, Set.of())
+                    : new Reading.Unfit(rule, ifShortened))
             .toList();
   }
 

@@ -18,16 +18,15 @@ final class LossyLink implements AutoCloseable {
   private volatile boolean isDropping;
 
   LossyLink(int brokerPort) throws IOException {
-    start(
-        () -> {
-          while (true) {
-            Socket client = listener.accept();
-            var broker = new Socket(InetAddress.getLoopbackAddress(), brokerPort);
-            sockets.addAll(List.of(client, broker));
-            start(() -> copy(client, broker, true));
-            start(() -> copy(broker, client, false));
-          }
-        });
+    start(() -> {
+      while (true) {
+        Socket client = listener.accept();
+        var broker = new Socket(InetAddress.getLoopbackAddress(), brokerPort);
+        sockets.addAll(List.of(client, broker));
+        start(() -> copy(client, broker, true));
+        start(() -> copy(broker, client, false));
+      }
+    });
   }
 
   private static void start(Callable<?> task) {

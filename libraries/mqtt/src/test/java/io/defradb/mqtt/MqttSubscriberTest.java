@@ -93,16 +93,15 @@ class MqttSubscriberTest {
 
   private void awaitProblem(String part) {
     soon()
-        .untilAsserted(
-            () -> {
-              MqttIntake.Status status = subscriber.status();
-              assertThat(
-                      part.isEmpty()
-                          ? status.isConnected() && status.problem().isEmpty()
-                          : status.problem().contains(part))
-                  .as("%s", status)
-                  .isTrue();
-            });
+        .untilAsserted(() -> {
+          MqttIntake.Status status = subscriber.status();
+          assertThat(
+                  part.isEmpty()
+                      ? status.isConnected() && status.problem().isEmpty()
+                      : status.problem().contains(part))
+              .as("%s", status)
+              .isTrue();
+        });
   }
 
   private void awaitCount(Count count, long expected) {

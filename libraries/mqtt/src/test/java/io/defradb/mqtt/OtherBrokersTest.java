@@ -171,10 +171,9 @@ class OtherBrokersTest {
       if (broker.equals("rabbitmq")) {
         await()
             .atMost(Duration.ofSeconds(30))
-            .untilAsserted(
-                () ->
-                    assertThat(String.join("\n", subscriber.status().warnings()))
-                        .contains("only QoS 1", "1440 minutes"));
+            .untilAsserted(() ->
+                assertThat(String.join("\n", subscriber.status().warnings()))
+                    .contains("only QoS 1", "1440 minutes"));
       }
     }
   }

@@ -50,22 +50,20 @@ final class Site {
     await()
         .atMost(Duration.ofSeconds(60))
         .pollInterval(Duration.ofMillis(20))
-        .untilAsserted(
-            () ->
-                assertThat(subscriber.status().isConnected())
-                    .as(subscriber.status().problem())
-                    .isTrue());
+        .untilAsserted(() ->
+            assertThat(subscriber.status().isConnected())
+                .as(subscriber.status().problem())
+                .isTrue());
     return subscriber;
   }
 
   /** Returns some fields of each document as a JSON array. */
   List<String> values(String type, String... fields) {
     return replica.state().get(type).stream()
-        .map(
-            document ->
-                Arrays.stream(fields)
-                    .map(name -> document.get(name).toString())
-                    .collect(Collectors.joining(",", "[", "]")))
+        .map(document ->
+            Arrays.stream(fields)
+                .map(name -> document.get(name).toString())
+                .collect(Collectors.joining(",", "[", "]")))
         .toList();
   }
 

@@ -71,7 +71,8 @@ class MappedTypesTest {
             type Kinds @key(fields: ["id"]) { address: JSON bytes: Blob day: String \
             email: String @index(unique: true) flag: Boolean id: String large: Float64 note: String \
             price: String @decimal small: Float32 tags: [String] time: DateTime \
-            visits: Int @crdt(type: pncounter) whole: Int generation: Int }""");
+            visits: Int @crdt(type: pncounter) whole: Int generation: Int }\
+            """);
   }
 
   @Test

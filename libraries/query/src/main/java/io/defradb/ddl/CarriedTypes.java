@@ -44,9 +44,8 @@ public record CarriedTypes(ExportedTypes types, List<String> omitted) {
     transaction
         .access()
         .policyTexts(policyIds(offer))
-        .forEach(
-            (id, text) ->
-                json.beginObject().name("ID").string(id).name("Text").string(text).endObject());
+        .forEach((id, text) ->
+            json.beginObject().name("ID").string(id).name("Text").string(text).endObject());
     return new CarriedTypes(
         new ExportedTypes(Bytes.wrap(json.endArray().endObject().toBytes())), offer.omitted());
   }

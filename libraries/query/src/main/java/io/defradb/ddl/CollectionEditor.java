@@ -76,16 +76,15 @@ public final class CollectionEditor {
   List<CollectionVersion> apply(Transaction transaction, SdlTypes types) {
     Catalog catalog = transaction.catalog();
     List<CollectionVersion> before = catalog.active();
-    catalog.atomically(
-        () -> {
-          var properties = new FieldProperties(types, catalog);
-          List<CollectionDraft> extensions = properties.additions();
-          add(transaction, types.added(), extensions);
-          if (!extensions.isEmpty()) {
-            extend(transaction, types.added(), extensions);
-            properties.store();
-          }
-        });
+    catalog.atomically(() -> {
+      var properties = new FieldProperties(types, catalog);
+      List<CollectionDraft> extensions = properties.additions();
+      add(transaction, types.added(), extensions);
+      if (!extensions.isEmpty()) {
+        extend(transaction, types.added(), extensions);
+        properties.store();
+      }
+    });
     DeferredChanges.applyToAddedFields(transaction, before);
     types.added().stream()
         .map(draft -> catalog.requireByName(draft.name()))
@@ -180,18 +179,17 @@ public final class CollectionEditor {
     if (!changes.isEmpty()) {
       ReservedNames.checkDescribed(changes, all(catalog));
     }
-    catalog.atomically(
-        () -> {
-          if (!changes.isEmpty()) {
-            catalog.put(changes);
-          }
-          for (CollectionVersion version : described) {
-            addMissingIndexes(catalog, version);
-            catalog
-                .activeById(version.collectionId())
-                .ifPresent(here -> declare(catalog, here, version.identity()));
-          }
-        });
+    catalog.atomically(() -> {
+      if (!changes.isEmpty()) {
+        catalog.put(changes);
+      }
+      for (CollectionVersion version : described) {
+        addMissingIndexes(catalog, version);
+        catalog
+            .activeById(version.collectionId())
+            .ifPresent(here -> declare(catalog, here, version.identity()));
+      }
+    });
     if (changes.stream().anyMatch(version -> version.transformJson() != null)) {
       StrayLens.find(transaction).forEach(stray -> transaction.afterCommit(stray::log));
     }
@@ -213,14 +211,12 @@ public final class CollectionEditor {
     return catalog
         .activeById(version.collectionId())
         .filter(before -> version.isActive())
-        .map(
-            before ->
-                before.indexes().stream()
-                    .filter(
-                        index ->
-                            index.fields().stream()
-                                .allMatch(field -> version.field(field.name()).isPresent()))
-                    .toList())
+        .map(before ->
+            before.indexes().stream()
+                .filter(index ->
+                    index.fields().stream()
+                        .allMatch(field -> version.field(field.name()).isPresent()))
+                .toList())
         .map(version::withIndexes)
         .orElse(version);
   }
@@ -257,14 +253,13 @@ public final class CollectionEditor {
     var removal = new CollectionRemoval(transaction, names);
     Set<String> removed = removal.check(principal, isForced);
     Catalog catalog = transaction.catalog();
-    catalog.atomically(
-        () -> {
-          removal.removeRelationships();
-          removal.recordLosses();
-          EvictionHistory.beforeDrop(transaction, removed);
-          removed.forEach(transaction::noteLostStates);
-          catalog.remove(removed);
-        });
+    catalog.atomically(() -> {
+      removal.removeRelationships();
+      removal.recordLosses();
+      EvictionHistory.beforeDrop(transaction, removed);
+      removed.forEach(transaction::noteLostStates);
+      catalog.remove(removed);
+    });
     return removed;
   }
 
@@ -399,11 +394,10 @@ public final class CollectionEditor {
   /** Makes a change, and undoes it if it adds an invalid view or breaks an existing one. */
   private static void checkingViews(Catalog catalog, Runnable change) {
     var views = new ViewValidator(catalog);
-    catalog.atomically(
-        () -> {
-          change.run();
-          views.check();
-        });
+    catalog.atomically(() -> {
+      change.run();
+      views.check();
+    });
   }
 
   /**

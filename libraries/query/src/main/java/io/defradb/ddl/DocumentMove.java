@@ -105,15 +105,14 @@ final class DocumentMove {
       return;
     }
     Map<String, CollectionVersion> links = links(old);
-    links.forEach(
-        (key, target) -> {
-          if (document.value(old.indexOf(key)) instanceof Value.Text id) {
-            before
-                .documents(Principal.NODE)
-                .get(target, new DocId(id.value()), false)
-                .ifPresent(linked -> move(target, linked));
-          }
-        });
+    links.forEach((key, target) -> {
+      if (document.value(old.indexOf(key)) instanceof Value.Text id) {
+        before
+            .documents(Principal.NODE)
+            .get(target, new DocId(id.value()), false)
+            .ifPresent(linked -> move(target, linked));
+      }
+    });
     CollectionVersion successor = transaction.catalog().requireByName(old.name());
     moved.put(
         document.docId(),

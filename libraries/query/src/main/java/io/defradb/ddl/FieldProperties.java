@@ -24,9 +24,8 @@ record FieldProperties(SdlTypes types, Catalog catalog) {
    */
   List<CollectionDraft> additions() {
     return types.extensions().stream()
-        .map(
-            type ->
-                type.withFields(type.fields().stream().filter(it -> isAdded(type, it)).toList()))
+        .map(type ->
+            type.withFields(type.fields().stream().filter(it -> isAdded(type, it)).toList()))
         .toList();
   }
 

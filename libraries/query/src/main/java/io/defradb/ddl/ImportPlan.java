@@ -50,12 +50,11 @@ final class ImportPlan {
     this.catalog = transaction.catalog();
     this.remotes = SchemaOffer.activeByName(versions);
     this.omitted = new TreeSet<>(omitted);
-    remotes.forEach(
-        (name, remote) ->
-            catalog
-                .activeByName(name)
-                .filter(local -> !local.collectionId().equals(remote.collectionId()))
-                .ifPresent(local -> newIds.put(local.collectionId(), remote.collectionId())));
+    remotes.forEach((name, remote) ->
+        catalog
+            .activeByName(name)
+            .filter(local -> !local.collectionId().equals(remote.collectionId()))
+            .ifPresent(local -> newIds.put(local.collectionId(), remote.collectionId())));
     CollectionEditor.all(catalog).stream()
         .filter(it -> !newIds.containsKey(it.collectionId()))
         .forEach(it -> put(VersionUnion.retarget(it, newIds)));
@@ -75,16 +74,15 @@ final class ImportPlan {
   /** Returns the stored fields whose defaults differ from those of the other node. */
   List<String> keptDefaults() {
     List<String> fields = new ArrayList<>();
-    remotes.forEach(
-        (name, remote) -> {
-          CollectionVersion stored = catalog.requireByName(name);
-          for (CollectionField field : remote.fields()) {
-            if (!Objects.equals(
-                stored.field(field.name()).orElse(field).defaultValue(), field.defaultValue())) {
-              fields.add(name + "." + field.name());
-            }
-          }
-        });
+    remotes.forEach((name, remote) -> {
+      CollectionVersion stored = catalog.requireByName(name);
+      for (CollectionField field : remote.fields()) {
+        if (!Objects.equals(
+            stored.field(field.name()).orElse(field).defaultValue(), field.defaultValue())) {
+          fields.add(name + "." + field.name());
+        }
+      }
+    });
     return List.copyOf(fields);
   }
 
@@ -118,9 +116,8 @@ final class ImportPlan {
               : changes.stream().filter(it -> !(isNewRepeat(it) && defers.test(it))).toList());
       views.check();
     }
-    remotes.forEach(
-        (name, remote) ->
-            remote.indexes().forEach(index -> addIndex(catalog.requireByName(name), index)));
+    remotes.forEach((name, remote) ->
+        remote.indexes().forEach(index -> addIndex(catalog.requireByName(name), index)));
   }
 
   private boolean isNewRepeat(CollectionVersion version) {
@@ -224,15 +221,13 @@ final class ImportPlan {
             && catalog
                 .activeByName(target.name())
                 .map(it -> VersionUnion.retarget(it, newIds))
-                .flatMap(
-                    it ->
-                        it.fields().stream()
-                            .filter(
-                                side ->
-                                    !side.isInSchema()
-                                        && side.kind().isRelation()
-                                        && Objects.equals(side.relationName(), own.relationName()))
-                            .findAny())
+                .flatMap(it ->
+                    it.fields().stream()
+                        .filter(side ->
+                            !side.isInSchema()
+                                && side.kind().isRelation()
+                                && Objects.equals(side.relationName(), own.relationName()))
+                        .findAny())
                 .isEmpty()) {
           names.put(link.name(), name);
           names.put(RelationSides.keyName(link.name()), name);
@@ -334,11 +329,10 @@ final class ImportPlan {
   private static List<CollectionVersion> versionsOf(
       CollectionVersion collection, Collection<CollectionVersion> versions) {
     return versions.stream()
-        .filter(
-            it ->
-                it.collectionId().equals(collection.collectionId())
-                    && !it.isAwaited()
-                    && !it.isLeftOver())
+        .filter(it ->
+            it.collectionId().equals(collection.collectionId())
+                && !it.isAwaited()
+                && !it.isLeftOver())
         .toList();
   }
 

@@ -54,14 +54,13 @@ record MovedDocument(Transaction snapshot, CollectionVersion old, StoredDocument
     Map<String, Value> increments = new TreeMap<>();
     try {
       if (successor.identity().hasKey()) { // initial values count once for a key, increments always
-        initial.forEach(
-            (name, start) -> {
-              FieldKind kind = StoredFields.kind(old.field(name).orElseThrow());
-              Value total = Objects.requireNonNullElse(values.put(name, start), start);
-              if (!total.equals(start)) {
-                increments.put(name, Counter.incrementTo(kind, start, total));
-              }
-            });
+        initial.forEach((name, start) -> {
+          FieldKind kind = StoredFields.kind(old.field(name).orElseThrow());
+          Value total = Objects.requireNonNullElse(values.put(name, start), start);
+          if (!total.equals(start)) {
+            increments.put(name, Counter.incrementTo(kind, start, total));
+          }
+        });
       }
       DocId docId = writer.create(successor, values, encryption(heads));
       Map<String, Value> sequel = sequel(heads, values, initial, successor);
@@ -96,12 +95,11 @@ record MovedDocument(Transaction snapshot, CollectionVersion old, StoredDocument
     Map<String, Value> sequel = new TreeMap<>();
     if (InitialCounters.areShared(successor)) {
       InitialCounters.among(old, initial)
-          .forEach(
-              (name, start) ->
-                  sequel.put(
-                      name,
-                      Counter.incrementTo(
-                          StoredFields.kind(old.field(name).orElseThrow()), start, start)));
+          .forEach((name, start) ->
+              sequel.put(
+                  name,
+                  Counter.incrementTo(
+                      StoredFields.kind(old.field(name).orElseThrow()), start, start)));
     }
     for (CommitReader.FieldHeads chain : heads.fields()) {
       String name = chain.fieldName();
@@ -160,13 +158,12 @@ record MovedDocument(Transaction snapshot, CollectionVersion old, StoredDocument
       }
     }
     Map<String, Value> initial = new TreeMap<>();
-    nonces.forEach(
-        (name, nonce) -> {
-          Map<String, Value> together = new TreeMap<>(first);
-          together.keySet().removeIf(other -> !nonce.equals(nonces.get(other)));
-          boolean isInitial = nonce == 0 || nonce == InitialCounters.nonce(together);
-          initial.put(name, isInitial ? first.getOrDefault(name, Value.NULL) : Value.NULL);
-        });
+    nonces.forEach((name, nonce) -> {
+      Map<String, Value> together = new TreeMap<>(first);
+      together.keySet().removeIf(other -> !nonce.equals(nonces.get(other)));
+      boolean isInitial = nonce == 0 || nonce == InitialCounters.nonce(together);
+      initial.put(name, isInitial ? first.getOrDefault(name, Value.NULL) : Value.NULL);
+    });
     return initial;
   }
 

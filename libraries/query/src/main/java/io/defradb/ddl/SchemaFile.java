@@ -142,18 +142,17 @@ public final class SchemaFile {
       CollectionDraft draft, CollectionVersion declared) {
     return draft.withFields(
         draft.fields().stream()
-            .map(
-                it ->
-                    new CollectionDraft.Field(
-                        it.name(),
-                        it.kind(),
-                        it.crdt(),
-                        it.relationName(),
-                        it.isRelationNamed() || (it.kind().isRelation() && !it.kind().isArray()),
-                        declared.field(it.name()).orElseThrow().isPrimary(),
-                        it.defaultValue(),
-                        it.sizeRequired(),
-                        it.deprecation()))
+            .map(it ->
+                new CollectionDraft.Field(
+                    it.name(),
+                    it.kind(),
+                    it.crdt(),
+                    it.relationName(),
+                    it.isRelationNamed() || (it.kind().isRelation() && !it.kind().isArray()),
+                    declared.field(it.name()).orElseThrow().isPrimary(),
+                    it.defaultValue(),
+                    it.sizeRequired(),
+                    it.deprecation()))
             .toList());
   }
 

@@ -90,11 +90,10 @@ public record SchemaImport(Database database) {
   public Result apply(SchemaOffer offer, Request request) {
     List<CollectionVersion> history = new ArrayList<>();
     Result result =
-        inTransaction(
-            transaction -> {
-              history.clear();
-              return apply(transaction, offer, request, history::add);
-            });
+        inTransaction(transaction -> {
+          history.clear();
+          return apply(transaction, offer, request, history::add);
+        });
     for (int from = 0; from < history.size(); from += VERSIONS_TOGETHER_MAX) {
       List<CollectionVersion> part =
           history.subList(from, Math.min(history.size(), from + VERSIONS_TOGETHER_MAX));
@@ -106,10 +105,9 @@ public record SchemaImport(Database database) {
   private static int addMissing(Catalog catalog, List<CollectionVersion> versions) {
     List<CollectionVersion> missing =
         versions.stream()
-            .filter(
-                it ->
-                    !catalog.isRemoved(it.collectionId())
-                        && catalog.anyByVersionId(it.versionId()).isEmpty())
+            .filter(it ->
+                !catalog.isRemoved(it.collectionId())
+                    && catalog.anyByVersionId(it.versionId()).isEmpty())
             .toList();
     if (!missing.isEmpty()) {
       catalog.put(missing);
@@ -118,14 +116,13 @@ public record SchemaImport(Database database) {
   }
 
   private <T> T inTransaction(Function<Transaction, T> work) {
-    return ConflictRetry.OWN.run(
-        () -> {
-          try (Transaction transaction = database.begin(false)) {
-            T result = work.apply(transaction);
-            transaction.commit();
-            return result;
-          }
-        });
+    return ConflictRetry.OWN.run(() -> {
+      try (Transaction transaction = database.begin(false)) {
+        T result = work.apply(transaction);
+        transaction.commit();
+        return result;
+      }
+    });
   }
 
   /**
@@ -205,10 +202,8 @@ public record SchemaImport(Database database) {
       boolean isStored =
           catalog
               .byVersionId(version.versionId())
-              .filter(
-                  it ->
-                      it.schema().equals(version.schema())
-                          && it.sources().equals(version.sources()))
+              .filter(it ->
+                  it.schema().equals(version.schema()) && it.sources().equals(version.sources()))
               .isPresent();
       if ((isStored ? VersionVerifier.agreesWithSchema(version) : verifier.isValid(version))
           && version.fields().stream().allMatch(SchemaImport::holdsDefault)) {

@@ -195,13 +195,12 @@ public record SchemaOffer(List<CollectionVersion> versions, List<String> omitted
         completion
             .complete(version)
             .fields()
-            .forEach(
-                field ->
-                    field
-                        .kind()
-                        .target(version.collectionId())
-                        .filter(reached::add)
-                        .ifPresent(open::add));
+            .forEach(field ->
+                field
+                    .kind()
+                    .target(version.collectionId())
+                    .filter(reached::add)
+                    .ifPresent(open::add));
       }
     }
     return found;

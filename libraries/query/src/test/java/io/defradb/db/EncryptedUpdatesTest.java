@@ -66,12 +66,11 @@ class EncryptedUpdatesTest {
   @Test
   void createdAndUpdatedInOneTransactionByTwoWriters() {
     DocId[] docId = new DocId[1];
-    transact(
-        (transaction, writer) -> {
-          docId[0] = writer.create(users, age(0), WHOLE);
-          transaction.writer(Principal.ANONYMOUS).update(users, docId[0], age(1));
-          transaction.writer(Principal.ANONYMOUS).update(users, docId[0], age(2));
-        });
+    transact((transaction, writer) -> {
+      docId[0] = writer.create(users, age(0), WHOLE);
+      transaction.writer(Principal.ANONYMOUS).update(users, docId[0], age(1));
+      transaction.writer(Principal.ANONYMOUS).update(users, docId[0], age(2));
+    });
     assertHeadsAreEncrypted(docId[0]);
   }
 
@@ -79,11 +78,10 @@ class EncryptedUpdatesTest {
   void updatedTwiceInALaterTransaction() {
     DocId[] docId = new DocId[1];
     transact((transaction, writer) -> docId[0] = writer.create(users, age(0), WHOLE));
-    transact(
-        (transaction, writer) -> {
-          writer.update(users, docId[0], age(1));
-          writer.update(users, docId[0], age(2));
-        });
+    transact((transaction, writer) -> {
+      writer.update(users, docId[0], age(1));
+      writer.update(users, docId[0], age(2));
+    });
     assertHeadsAreEncrypted(docId[0]);
   }
 }

@@ -231,11 +231,9 @@ class CollectionEditorTest {
   private static List<String> shown(Catalog catalog) {
     return catalog.all().stream()
         .map(CollectionVersion::toString)
-        .map(
-            text ->
-                text.replaceAll(
-                    "(relationName=null, isPrimary=false, isInSchema=true, isPatched=)true",
-                    "$1false"))
+        .map(text ->
+            text.replaceAll(
+                "(relationName=null, isPrimary=false, isInSchema=true, isPatched=)true", "$1false"))
         .toList();
   }
 

@@ -83,12 +83,9 @@ class IncompleteRelationsTest {
     store.addSchema("extend type Customer {age: Int invoices: [Invoice]}");
 
     assertThat(store.documents("Invoice")).containsExactly(Map.of("customer_id", ann));
-    assertThatThrownBy(
-            () ->
-                change(
-                    it ->
-                        new CollectionEditor()
-                            .remove(it, Principal.NODE, List.of("Customer"), true)))
+    assertThatThrownBy(() ->
+            change(
+                it -> new CollectionEditor().remove(it, Principal.NODE, List.of("Customer"), true)))
         .hasMessageContaining("Invoice.customer");
   }
 

@@ -48,12 +48,9 @@ class LinksTest {
     create("Album", "{'title':'a','artist':7}");
 
     for (String condition : List.of("_eq: 7", "_ne: \"7\"", "_in: [\"7\"]")) {
-      assertThatThrownBy(
-              () ->
-                  node.execute(
-                      "mutation { delete_Album(filter: {artist_id: {"
-                          + condition
-                          + "}}) { title } }"))
+      assertThatThrownBy(() ->
+              node.execute(
+                  "mutation { delete_Album(filter: {artist_id: {" + condition + "}}) { title } }"))
           .hasMessageContaining("as in {artist: {id: {");
     }
     assertThat(node.state().get("Album")).hasSize(1);
@@ -69,11 +66,9 @@ class LinksTest {
                 () -> create("Album", "{'title':'b','artist':'" + shelf + "'}"),
                 () -> node.update("Album", album, link),
                 () -> node.ingest("Album", "{\"title\":\"c\"}", link)))
-        .allSatisfy(
-            write ->
-                assertThatThrownBy(write)
-                    .hasStackTraceContaining(
-                        "needs a document of Artist, but this is one of Shelf"));
+        .allSatisfy(write ->
+            assertThatThrownBy(write)
+                .hasStackTraceContaining("needs a document of Artist, but this is one of Shelf"));
   }
 
   @Test

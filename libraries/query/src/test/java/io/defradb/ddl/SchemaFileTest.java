@@ -239,12 +239,11 @@ class SchemaFileTest {
 
     String text() {
       var sdl = new StringBuilder();
-      types.forEach(
-          (type, fields) -> {
-            sdl.append("type ").append(type).append(" {");
-            fields.forEach((name, kind) -> sdl.append(' ').append(name).append(": ").append(kind));
-            sdl.append(" }\n");
-          });
+      types.forEach((type, fields) -> {
+        sdl.append("type ").append(type).append(" {");
+        fields.forEach((name, kind) -> sdl.append(' ').append(name).append(": ").append(kind));
+        sdl.append(" }\n");
+      });
       return sdl.toString();
     }
   }

@@ -129,10 +129,9 @@ class SchemaImportTest {
     assertThat(values(edge, "B", "a_id")).containsExactly(shared.text());
     assertThat(values(edge, "A", "text")).contains("secret");
     assertThat(edge.tips().keySet())
-        .allSatisfy(
-            tip ->
-                assertThat(edge.below(tip).values())
-                    .noneMatch(block -> block.toUtf8().contains("secret")));
+        .allSatisfy(tip ->
+            assertThat(edge.below(tip).values())
+                .noneMatch(block -> block.toUtf8().contains("secret")));
   }
 
   @ParameterizedTest
@@ -196,11 +195,10 @@ class SchemaImportTest {
       if (change % 10 == 0) {
         Set<String> known =
             edge.database()
-                .read(
-                    it ->
-                        it.catalog().active().stream()
-                            .map(CollectionVersion::versionId)
-                            .collect(Collectors.toSet()));
+                .read(it ->
+                    it.catalog().active().stream()
+                        .map(CollectionVersion::versionId)
+                        .collect(Collectors.toSet()));
         var json = new JsonWriter();
         SchemaOffer.read(definitions(hub), List.of()).without(known).writeCompactDefinitions(json);
         JsonNode compact = parse(Bytes.wrap(json.toBytes()).toUtf8());

@@ -80,12 +80,10 @@ class DocIdVectorsTest {
         fields.put(field.name(), field.defaultValue());
       }
     }
-    given.forEach(
-        (name, value) -> {
-          boolean isRelation =
-              collection.field(name).filter(it -> it.kind().isRelation()).isPresent();
-          fields.put(isRelation ? name + "_id" : name, value);
-        });
+    given.forEach((name, value) -> {
+      boolean isRelation = collection.field(name).filter(it -> it.kind().isRelation()).isPresent();
+      fields.put(isRelation ? name + "_id" : name, value);
+    });
     return fields;
   }
 

@@ -30,13 +30,12 @@ final class DocumentPrinter {
     var operation = (Document.Operation) definition;
     String variables =
         operation.variables().stream()
-            .map(
-                it ->
-                    "$"
-                        + it.name()
-                        + ": "
-                        + it.type()
-                        + (it.defaultValue() == null ? "" : " = " + literal(it.defaultValue())))
+            .map(it ->
+                "$"
+                    + it.name()
+                    + ": "
+                    + it.type()
+                    + (it.defaultValue() == null ? "" : " = " + literal(it.defaultValue())))
             .collect(Collectors.joining(" "));
     return operation.kind().name().toLowerCase(Locale.ROOT)
         + " "

@@ -210,28 +210,27 @@ class IntrospectionTest {
     if (byName.containsKey("DateTime__Bucket")) {
       List.of("DateTime__Bucket", "DateTime__BucketUnit").forEach(it -> remove(types, it));
     }
-    byName.forEach(
-        (name, type) -> {
-          if (name.matches("(ID|String|NotNullString)(OperatorBlock|FilterArg)")) {
-            List.of("_gt", "_ge", "_lt", "_le").forEach(it -> remove(type.get("inputFields"), it));
-          }
-          JsonNode aggregated = byName.get(name + "NumericFieldsArg");
-          for (JsonNode field : type.get("fields")) {
-            if (field.get("args").findValuesAsText("name").contains("bucket")) {
-              remove(field.get("args"), "bucket");
-            }
-            if (field.get("name").asText().startsWith("create_")) {
-              remove(field.get("args"), "inputOrder");
-            }
-            if (field.get("name").asText().matches("_min|_max")
-                && field.at("/type/name").asText().equals("JSON")) {
-              ((ObjectNode) field.get("type")).put("name", "Float");
-            }
-            if (aggregated != null && field.at("/type/name").asText().equals("DateTime")) {
-              remove(aggregated.get("enumValues"), field.get("name").asText());
-            }
-          }
-        });
+    byName.forEach((name, type) -> {
+      if (name.matches("(ID|String|NotNullString)(OperatorBlock|FilterArg)")) {
+        List.of("_gt", "_ge", "_lt", "_le").forEach(it -> remove(type.get("inputFields"), it));
+      }
+      JsonNode aggregated = byName.get(name + "NumericFieldsArg");
+      for (JsonNode field : type.get("fields")) {
+        if (field.get("args").findValuesAsText("name").contains("bucket")) {
+          remove(field.get("args"), "bucket");
+        }
+        if (field.get("name").asText().startsWith("create_")) {
+          remove(field.get("args"), "inputOrder");
+        }
+        if (field.get("name").asText().matches("_min|_max")
+            && field.at("/type/name").asText().equals("JSON")) {
+          ((ObjectNode) field.get("type")).put("name", "Float");
+        }
+        if (aggregated != null && field.at("/type/name").asText().equals("DateTime")) {
+          remove(aggregated.get("enumValues"), field.get("name").asText());
+        }
+      }
+    });
   }
 
   private static void remove(JsonNode members, String name) {

@@ -90,13 +90,12 @@ class AnalyzeTest {
     node.mutate(create(3, i -> "n: " + i));
     var result = new StringBuilder();
 
-    node.write(
-        transaction ->
-            result.append(
-                node.run(
-                    "mutation @explain(type: analyze) { delete_T(filter: {n: {_gt: 0}}) { n } }",
-                    transaction,
-                    OrderedNode.ANN)));
+    node.write(transaction ->
+        result.append(
+            node.run(
+                "mutation @explain(type: analyze) { delete_T(filter: {n: {_gt: 0}}) { n } }",
+                transaction,
+                OrderedNode.ANN)));
 
     assertThat(print(JSON.readTree(result.toString()).at("/explain/fields")))
         .isEqualTo("field(write:2(filter:2(scan:3)) docIdLookup:2)");
@@ -106,12 +105,11 @@ class AnalyzeTest {
   @Test
   void givenHiddenDocuments_whenTheyChangeThePlan_thenTheAnalysisStaysEqual() throws IOException {
     node.addSchema("type T @policy { n: Int @index(name: \"by_n\") m: Int @index }");
-    node.write(
-        transaction ->
-            node.run(
-                "mutation {" + create(100, i -> "m: 1, n: " + i) + "}",
-                transaction,
-                Principal.ANONYMOUS));
+    node.write(transaction ->
+        node.run(
+            "mutation {" + create(100, i -> "m: 1, n: " + i) + "}",
+            transaction,
+            Principal.ANONYMOUS));
     node.updateOrders();
     List<String> requests =
         List.of(

@@ -156,7 +156,8 @@ class DecimalOracleTest {
         """
         { T(%1$s, order: [{v: %2$s}, {id: ASC}], limit: %3$d) { id v } _count(T: {%1$s})
           _sum(T: {field: v, %1$s}) _avg(T: {field: v, %1$s})
-          _min(T: {field: v, %1$s}) _max(T: {field: v, %1$s}) }"""
+          _min(T: {field: v, %1$s}) _max(T: {field: v, %1$s}) }\
+        """
             .formatted(
                 "filter: {v: {" + condition + "}, id: {_ge: 0}}",
                 isDescending ? "DESC" : "ASC",

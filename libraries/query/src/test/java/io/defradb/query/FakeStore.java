@@ -366,11 +366,10 @@ public final class FakeStore
   private static Map<String, Value> byStoredName(
       CollectionVersion collection, Map<String, Value> given) {
     var fields = new HashMap<String, Value>();
-    given.forEach(
-        (name, value) -> {
-          boolean isRelation = collection.field(name).orElseThrow().kind().isRelation();
-          fields.put(isRelation ? name + "_id" : name, value);
-        });
+    given.forEach((name, value) -> {
+      boolean isRelation = collection.field(name).orElseThrow().kind().isRelation();
+      fields.put(isRelation ? name + "_id" : name, value);
+    });
     return fields;
   }
 
@@ -382,15 +381,14 @@ public final class FakeStore
       fields.put(collection.fields().get(i).name(), old.values[i]);
     }
     byStoredName(collection, changes)
-        .forEach(
-            (name, value) ->
-                fields.merge(
-                    name,
-                    value,
-                    (before, change) ->
-                        collection.field(name).orElseThrow().crdt().isCounter()
-                            ? sum(before, change)
-                            : change));
+        .forEach((name, value) ->
+            fields.merge(
+                name,
+                value,
+                (before, change) ->
+                    collection.field(name).orElseThrow().crdt().isCounter()
+                        ? sum(before, change)
+                        : change));
     put(collection, docId.text(), fields);
   }
 

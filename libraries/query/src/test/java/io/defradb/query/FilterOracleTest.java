@@ -155,11 +155,10 @@ class FilterOracleTest {
                     Map.of()),
             "subscription", subscribed(written),
             "replicator", replicated(filter));
-    routes.forEach(
-        (route, actual) ->
-            assertThat(actual)
-                .as("seed %d, %s: %s", seed, route, written)
-                .containsExactlyInAnyOrderElementsOf(expected));
+    routes.forEach((route, actual) ->
+        assertThat(actual)
+            .as("seed %d, %s: %s", seed, route, written)
+            .containsExactlyInAnyOrderElementsOf(expected));
   }
 
   /** Makes a random document, and inserts its rows. Null in JSON is written or left out. */

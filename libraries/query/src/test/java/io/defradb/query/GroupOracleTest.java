@@ -172,13 +172,12 @@ class GroupOracleTest {
     assertThat(
             rows(
                 "R(groupBy: [at], bucket: {unit: MONTH}, order: {at: ASC}) {at _group(groupBy: [at], bucket: {unit: WEEK}) {at _sum(_group: {field: n})}}"))
-        .extracting(
-            it ->
-                it.get("at").asText()
-                    + " "
-                    + it.at("/_group/0/at").asText()
-                    + " "
-                    + it.at("/_group/0/_sum"))
+        .extracting(it ->
+            it.get("at").asText()
+                + " "
+                + it.at("/_group/0/at").asText()
+                + " "
+                + it.at("/_group/0/_sum"))
         .containsExactly(
             "null null 3",
             "2026-03-01T00:00:00Z 2026-03-30T00:00:00Z 1",

@@ -58,11 +58,10 @@ class IndexOrderModelTest {
     for (int round = 0; round < 12; round++) {
       node.write(this::change);
       try (Transaction old = node.begin(true)) {
-        node.write(
-            transaction -> {
-              change(transaction);
-              query(transaction);
-            });
+        node.write(transaction -> {
+          change(transaction);
+          query(transaction);
+        });
         disturb();
         try (Transaction now = node.begin(true)) {
           query(now);

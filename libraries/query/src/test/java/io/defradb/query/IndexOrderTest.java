@@ -35,24 +35,23 @@ class IndexOrderTest {
           device: String  at: DateTime @index  n: Int @index  level: Int @index
         }
         """);
-    node.write(
-        transaction -> {
-          for (int i = 0; i < DOCUMENTS; i++) {
-            Map<String, Value> values =
-                Map.of(
-                    "device",
-                    new Value.Text("d" + i % 10),
-                    "at",
-                    new Value.Text(Instant.ofEpochSecond(i).toString()),
-                    "n",
-                    new Value.Int(i),
-                    "level",
-                    i % 3 == 0 ? Value.NULL : new Value.Int(i % 3));
-            transaction
-                .writer(Principal.ANONYMOUS)
-                .create(readings(transaction), values, DocumentWriter.EncryptionChoice.NONE);
-          }
-        });
+    node.write(transaction -> {
+      for (int i = 0; i < DOCUMENTS; i++) {
+        Map<String, Value> values =
+            Map.of(
+                "device",
+                new Value.Text("d" + i % 10),
+                "at",
+                new Value.Text(Instant.ofEpochSecond(i).toString()),
+                "n",
+                new Value.Int(i),
+                "level",
+                i % 3 == 0 ? Value.NULL : new Value.Int(i % 3));
+        transaction
+            .writer(Principal.ANONYMOUS)
+            .create(readings(transaction), values, DocumentWriter.EncryptionChoice.NONE);
+      }
+    });
     node.updateOrders();
   }
 
@@ -114,19 +113,18 @@ class IndexOrderTest {
           "update_Reading(filter: {n: {_lt: 5}}, input: {at: \"%d-01-01T00:00:00Z\"}) {n}"
               .formatted(year));
     }
-    node.remove(
-        removal -> {
-          Transaction transaction = removal.transaction();
-          for (long seq = first; seq < first + 10; seq++) {
-            DocId docId = transaction.log().next(seq - 1).orElseThrow().docId();
-            HistoryRemoval cut = removal.cut(readings(transaction), docId).orElseThrow();
-            assertThat(cut.remove(List.of(seq), null, false)).isEmpty();
-          }
-          removal.evict(
-              readings(transaction),
-              transaction.log().next(first - 2).orElseThrow().docId(),
-              new Eviction(Eviction.State.EVICTED, List.of(), List.of(), 0, 0, false, false));
-        });
+    node.remove(removal -> {
+      Transaction transaction = removal.transaction();
+      for (long seq = first; seq < first + 10; seq++) {
+        DocId docId = transaction.log().next(seq - 1).orElseThrow().docId();
+        HistoryRemoval cut = removal.cut(readings(transaction), docId).orElseThrow();
+        assertThat(cut.remove(List.of(seq), null, false)).isEmpty();
+      }
+      removal.evict(
+          readings(transaction),
+          transaction.log().next(first - 2).orElseThrow().docId(),
+          new Eviction(Eviction.State.EVICTED, List.of(), List.of(), 0, 0, false, false));
+    });
     String oldest = "{Reading(order: {at: ASC}, limit: 10) {n}}";
     assertThat(List.of(node.check(NEWEST), node.check(oldest))).allMatch(reads -> reads <= 25);
     node.restart();
@@ -137,16 +135,15 @@ class IndexOrderTest {
   @Test
   void givenEvictionsBeforeARestart_whenTheyAreCounted_thenTheOrdersShrink() {
     long before = node.orderBytes();
-    node.remove(
-        removal -> {
-          Transaction transaction = removal.transaction();
-          for (long seq = 2; seq < DOCUMENTS / 2; seq++) {
-            removal.evict(
-                readings(transaction),
-                transaction.log().next(seq - 1).orElseThrow().docId(),
-                new Eviction(Eviction.State.EVICTED, List.of(), List.of(), 0, 0, false, false));
-          }
-        });
+    node.remove(removal -> {
+      Transaction transaction = removal.transaction();
+      for (long seq = 2; seq < DOCUMENTS / 2; seq++) {
+        removal.evict(
+            readings(transaction),
+            transaction.log().next(seq - 1).orElseThrow().docId(),
+            new Eviction(Eviction.State.EVICTED, List.of(), List.of(), 0, 0, false, false));
+      }
+    });
     node.restart();
     node.updateOrders();
     assertThat(node.orderBytes()).isGreaterThan(before * 9 / 10);
@@ -175,11 +172,8 @@ class IndexOrderTest {
   void givenAnInterruptedUpdate_whenTheIndexesAreDropped_thenNothingStays() {
     node.mutate("delete_Reading(filter: {n: {_lt: 300}}) {n}");
     node.interruptUpdate(1);
-    node.write(
-        it ->
-            readings(it)
-                .indexes()
-                .forEach(index -> editor.dropIndex(it, readings(it), index.name())));
+    node.write(it ->
+        readings(it).indexes().forEach(index -> editor.dropIndex(it, readings(it), index.name())));
     node.restart();
     node.updateOrders();
     assertThat(node.orderBytes()).isZero();
@@ -188,13 +182,12 @@ class IndexOrderTest {
   @Test
   void givenAValueOfAnotherKind_whenSorted_thenTheResultIsThatOfAScan() {
     String greatest = "{Reading(order: {n: DESC}, limit: 2) {at}}";
-    node.write(
-        it ->
-            it.writer(Principal.ANONYMOUS)
-                .create(
-                    readings(it),
-                    Map.of("n", new Value.Float64(0.5)),
-                    DocumentWriter.EncryptionChoice.NONE));
+    node.write(it ->
+        it.writer(Principal.ANONYMOUS)
+            .create(
+                readings(it),
+                Map.of("n", new Value.Float64(0.5)),
+                DocumentWriter.EncryptionChoice.NONE));
     assertThat(node.check(greatest)).isGreaterThan(DOCUMENTS);
     node.restart();
     node.updateOrders();

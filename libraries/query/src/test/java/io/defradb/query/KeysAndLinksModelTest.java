@@ -75,26 +75,24 @@ class KeysAndLinksModelTest {
                 "@index(includes: [{field: \"meter\"}])"));
     node.addSchema(sdl);
     peer.addSchema(sdl);
-    node.write(
-        transaction -> {
-          for (int no = 0; no < 90; no++) {
-            lots.add(
-                docId(
-                    node.run(
-                        "mutation {create_Lot(input: {no: %s kind: %s}) {_docID}}"
-                            .formatted(no, no % 7),
-                        transaction,
-                        principal())));
-          }
-          IntStream.range(0, 600).forEach(i -> create(node, transaction, principal()));
-        });
+    node.write(transaction -> {
+      for (int no = 0; no < 90; no++) {
+        lots.add(
+            docId(
+                node.run(
+                    "mutation {create_Lot(input: {no: %s kind: %s}) {_docID}}"
+                        .formatted(no, no % 7),
+                    transaction,
+                    principal())));
+      }
+      IntStream.range(0, 600).forEach(i -> create(node, transaction, principal()));
+    });
     for (int round = 0; round < 6; round++) {
       try (Transaction old = node.begin(true)) {
-        node.write(
-            transaction -> {
-              change(transaction);
-              query(transaction);
-            });
+        node.write(transaction -> {
+          change(transaction);
+          query(transaction);
+        });
         disturb();
         query(old);
       }
@@ -111,16 +109,14 @@ class KeysAndLinksModelTest {
     switch (random.nextInt(4)) {
       case 0 -> node.interruptUpdate(random.nextInt(6));
       case 1 ->
-          node.remove(
-              removal -> {
-                for (int i = 0; i < 30; i++) {
-                  removal.evict(
-                      removal.transaction().catalog().requireByName("Reading"),
-                      new DocId(readings.remove(random.nextInt(readings.size())).replace("\"", "")),
-                      new Eviction(
-                          Eviction.State.EVICTED, List.of(), List.of(), 0, 0, false, false));
-                }
-              });
+          node.remove(removal -> {
+            for (int i = 0; i < 30; i++) {
+              removal.evict(
+                  removal.transaction().catalog().requireByName("Reading"),
+                  new DocId(readings.remove(random.nextInt(readings.size())).replace("\"", "")),
+                  new Eviction(Eviction.State.EVICTED, List.of(), List.of(), 0, 0, false, false));
+            }
+          });
       case 2 -> merge();
       default -> node.updateOrders();
     }
@@ -128,28 +124,25 @@ class KeysAndLinksModelTest {
 
   private void merge() {
     long since = peer.database().lastSeq();
-    peer.write(
-        transaction ->
-            IntStream.range(0, 20).forEach(i -> create(peer, transaction, Principal.ANONYMOUS)));
+    peer.write(transaction ->
+        IntStream.range(0, 20).forEach(i -> create(peer, transaction, Principal.ANONYMOUS)));
     try (Transaction source = peer.begin(true);
         LogReader.Entries log = source.log().after(since)) {
       log.stream()
-          .forEach(
-              entry -> {
-                Map<Cid, Bytes> blocks = new HashMap<>();
-                collect(source, entry.cid(), blocks);
-                node.write(
-                    it ->
-                        assertThat(
-                                it.merger()
-                                    .merge(
-                                        it.catalog().requireByName("Reading"),
-                                        entry.cid(),
-                                        blocks,
-                                        10,
-                                        AcceptedHistory.RECOVERED))
-                            .isInstanceOf(MergeOutcome.Applied.class));
-              });
+          .forEach(entry -> {
+            Map<Cid, Bytes> blocks = new HashMap<>();
+            collect(source, entry.cid(), blocks);
+            node.write(it ->
+                assertThat(
+                        it.merger()
+                            .merge(
+                                it.catalog().requireByName("Reading"),
+                                entry.cid(),
+                                blocks,
+                                10,
+                                AcceptedHistory.RECOVERED))
+                    .isInstanceOf(MergeOutcome.Applied.class));
+          });
     }
   }
 

@@ -43,35 +43,33 @@ class KeysAndLinksTest {
   }
 
   private static void add(OrderedNode node, int from, int end) {
-    node.write(
-        transaction -> {
-          Value lot = Value.NULL;
-          Value site = Value.NULL;
-          for (int n = from; n < end; n++) {
-            lot =
-                n % 10 == 0 ? create(transaction, "Lot", Map.of("no", new Value.Int(n / 10))) : lot;
-            site =
-                n % 1000 == 0
-                    ? create(transaction, "Site", Map.of("name", new Value.Text("s" + n / 1000)))
-                    : site;
-            create(
-                transaction,
-                "Reading",
-                Map.of(
-                    "meter",
-                    new Value.Text("m" + n % 10),
-                    "at",
-                    new Value.Int(n / 10),
-                    "n",
-                    new Value.Int(n),
-                    "value",
-                    new Value.Float64(n * 37 % 1001 / 10.0),
-                    "lot_id",
-                    lot,
-                    "site_id",
-                    site));
-          }
-        });
+    node.write(transaction -> {
+      Value lot = Value.NULL;
+      Value site = Value.NULL;
+      for (int n = from; n < end; n++) {
+        lot = n % 10 == 0 ? create(transaction, "Lot", Map.of("no", new Value.Int(n / 10))) : lot;
+        site =
+            n % 1000 == 0
+                ? create(transaction, "Site", Map.of("name", new Value.Text("s" + n / 1000)))
+                : site;
+        create(
+            transaction,
+            "Reading",
+            Map.of(
+                "meter",
+                new Value.Text("m" + n % 10),
+                "at",
+                new Value.Int(n / 10),
+                "n",
+                new Value.Int(n),
+                "value",
+                new Value.Float64(n * 37 % 1001 / 10.0),
+                "lot_id",
+                lot,
+                "site_id",
+                site));
+      }
+    });
   }
 
   private static Value create(Transaction transaction, String type, Map<String, Value> values) {
@@ -230,15 +228,13 @@ class KeysAndLinksTest {
     try (var node = new OrderedNode(OrderLimits.DEFAULT)) {
       node.addSchema(
           "type Birth @key(fields: [\"n\", \"year\"]) @index(includes: [{field: \"year\"}, {field: \"n\"}]) { year: Int  n: Int }");
-      node.write(
-          transaction ->
-              IntStream.range(0, 900)
-                  .forEach(
-                      n ->
-                          create(
-                              transaction,
-                              "Birth",
-                              Map.of("year", new Value.Int(n % 3), "n", new Value.Int(n)))));
+      node.write(transaction ->
+          IntStream.range(0, 900)
+              .forEach(n ->
+                  create(
+                      transaction,
+                      "Birth",
+                      Map.of("year", new Value.Int(n % 3), "n", new Value.Int(n)))));
       node.updateOrders();
       String totals =
           "{Birth(groupBy: [year], order: {year: ASC}) {year _count(_group: {}) _sum(_group: {field: n})}}";

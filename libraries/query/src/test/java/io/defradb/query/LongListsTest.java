@@ -49,14 +49,13 @@ class LongListsTest {
         "create_Reading(input: %s) {n}"
             .formatted(
                 IntStream.range(0, 3002)
-                    .mapToObj(
-                        n ->
-                            reading.formatted(
-                                sites.get(n % 3),
-                                n < 3000 ? n / 3 % 4 : n,
-                                n / 12,
-                                n,
-                                lots.get(n / 10 % 300)))
+                    .mapToObj(n ->
+                        reading.formatted(
+                            sites.get(n % 3),
+                            n < 3000 ? n / 3 % 4 : n,
+                            n / 12,
+                            n,
+                            lots.get(n / 10 % 300)))
                     .toList()));
   }
 

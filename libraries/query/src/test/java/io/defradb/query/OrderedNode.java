@@ -191,11 +191,10 @@ final class OrderedNode implements AutoCloseable {
 
   /** Removes documents or commits, as retention does. */
   void remove(Consumer<Removal> work) {
-    database.remove(
-        removal -> {
-          work.accept(removal);
-          return true;
-        });
+    database.remove(removal -> {
+      work.accept(removal);
+      return true;
+    });
   }
 
   Transaction begin(boolean isReadOnly) {
@@ -211,14 +210,13 @@ final class OrderedNode implements AutoCloseable {
 
   /** Adds types. With {@code @policy}, only its owner may read a document that has an owner. */
   void addSchema(String sdl) {
-    write(
-        transaction -> {
-          String id = transaction.access().addPolicy(ANN, POLICY);
-          new CollectionEditor()
-              .add(
-                  transaction,
-                  sdl.replace("@policy", "@policy(id: \"" + id + "\", resource: \"reading\")"));
-        });
+    write(transaction -> {
+      String id = transaction.access().addPolicy(ANN, POLICY);
+      new CollectionEditor()
+          .add(
+              transaction,
+              sdl.replace("@policy", "@policy(id: \"" + id + "\", resource: \"reading\")"));
+    });
   }
 
   void mutate(String fields) {

@@ -95,11 +95,10 @@ class SlicesTest {
     create(SITES);
     IntStream.range(0, 4000).forEach(i -> create(1));
     IntStream.range(0, 10)
-        .forEach(
-            i -> {
-              check(SITES, 0);
-              node.updateOrders();
-            });
+        .forEach(i -> {
+          check(SITES, 0);
+          node.updateOrders();
+        });
     DocId docId = active.get(0);
     assertThat(check(SITES, 0)).isGreaterThan(check(SITES + 1, 0));
 
@@ -163,15 +162,12 @@ class SlicesTest {
 
   private void evict(int count) {
     List<DocId> oldest = active.subList(0, count);
-    node.remove(
-        removal ->
-            oldest.forEach(
-                it ->
-                    removal.evict(
-                        removal.transaction().catalog().requireByName("Note"),
-                        it,
-                        new Eviction(
-                            Eviction.State.EVICTED, List.of(), List.of(), 0, 0, false, false))));
+    node.remove(removal ->
+        oldest.forEach(it ->
+            removal.evict(
+                removal.transaction().catalog().requireByName("Note"),
+                it,
+                new Eviction(Eviction.State.EVICTED, List.of(), List.of(), 0, 0, false, false))));
     oldest.forEach(sites::remove);
     changes.values().removeIf(it -> oldest.contains(it.docId));
     oldest.clear();
@@ -199,12 +195,11 @@ class SlicesTest {
               .toList();
       changes
           .tailMap(after, false)
-          .forEach(
-              (seq, change) -> {
-                if (change.concerned.contains(site)) {
-                  assertThat(seq).isIn(seqs).isIn(woken);
-                }
-              });
+          .forEach((seq, change) -> {
+            if (change.concerned.contains(site)) {
+              assertThat(seq).isIn(seqs).isIn(woken);
+            }
+          });
     }
     assertThat(seqs).isSorted().doesNotHaveDuplicates().allMatch(it -> it > after);
     assertThat(docIds).isSorted().doesNotHaveDuplicates();

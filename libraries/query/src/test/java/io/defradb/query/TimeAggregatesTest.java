@@ -75,9 +75,8 @@ class TimeAggregatesTest {
   private void addView(String sdl) {
     var views = new StoredViewQueries(new GraphqlParser());
     String query = "Event(groupBy: [n]) {t: _max(_group: {field: at})}";
-    node.write(
-        it ->
-            new CollectionEditor().addView(it, sdl, catalog -> views.source(query, null, catalog)));
+    node.write(it ->
+        new CollectionEditor().addView(it, sdl, catalog -> views.source(query, null, catalog)));
   }
 
   private String query(String selection) {

@@ -135,10 +135,8 @@ public record CheckReport(
   public CheckReport reversed() {
     List<Finding> reversed =
         findings.stream()
-            .map(
-                it ->
-                    new Finding(
-                        it.kind, it.docId, it.lacking.opposite(), it.there, it.here, it.detail))
+            .map(it ->
+                new Finding(it.kind, it.docId, it.lacking.opposite(), it.there, it.here, it.detail))
             .toList();
     return new CheckReport(collection, documents, counts, repaired, reversed, unverified);
   }

@@ -47,9 +47,8 @@ public record PeerStatus(
     long lag = Math.max(0, lastSeq - acknowledgedSeq) + owedDocuments + refusedDocuments;
     boolean isUnknown =
         problems.stream()
-            .anyMatch(
-                problem ->
-                    problem.cause() == Notice.CLONED_PEER || problem.cause() == Notice.WRONG_CLOCK);
+            .anyMatch(problem ->
+                problem.cause() == Notice.CLONED_PEER || problem.cause() == Notice.WRONG_CLOCK);
     return isUnknown ? Math.max(1, lag) : lag;
   }
 

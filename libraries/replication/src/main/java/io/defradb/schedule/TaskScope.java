@@ -47,9 +47,8 @@ public final class TaskScope implements Executor, AutoCloseable {
   /** Runs a step with the result of an operation. A failure of the operation ends the scope. */
   public <T> void after(CompletionStage<T> operation, Consumer<T> step) {
     var unused =
-        operation.whenComplete(
-            (result, failure) ->
-                execute(failure == null ? () -> step.accept(result) : () -> fail(failure)));
+        operation.whenComplete((result, failure) ->
+            execute(failure == null ? () -> step.accept(result) : () -> fail(failure)));
   }
 
   /** Creates a task whose job is a step of this scope. It is closed with the scope. */
@@ -82,12 +81,11 @@ public final class TaskScope implements Executor, AutoCloseable {
             .schedule(
                 delay,
                 () ->
-                    execute(
-                        () -> {
-                          if (!isCancelled.get()) {
-                            step.run();
-                          }
-                        }));
+                    execute(() -> {
+                      if (!isCancelled.get()) {
+                        step.run();
+                      }
+                    }));
     return () -> {
       isCancelled.set(true);
       timer.cancel();

@@ -91,10 +91,9 @@ class SchedulerTest {
     var tasks = new SerialTasks(scheduler);
     List<Integer> order = new ArrayList<>();
     tasks.execute(() -> order.add(1));
-    tasks.execute(
-        () -> {
-          throw new IllegalStateException("a bug");
-        });
+    tasks.execute(() -> {
+      throw new IllegalStateException("a bug");
+    });
     tasks.execute(() -> order.add(2));
     clock.runFor(Duration.ofMillis(1));
     assertThat(order).containsExactly(1, 2);

@@ -80,13 +80,12 @@ final class NewDocuments {
     pending.keySet().removeIf(this::isUndone);
     while (!pending.isEmpty()) {
       List<AcpCommands.Registration> registrations = new ArrayList<>();
-      pending.forEach(
-          (document, creation) ->
-              registrations.add(
-                  new AcpCommands.Registration(
-                      document.resource.policyId(),
-                      document.resource.object(chain.objectId(document.docId)),
-                      creation.token)));
+      pending.forEach((document, creation) ->
+          registrations.add(
+              new AcpCommands.Registration(
+                  document.resource.policyId(),
+                  document.resource.object(chain.objectId(document.docId)),
+                  creation.token)));
       try {
         chain.commands().register(registrations, transaction::waiting);
         pending.clear();
@@ -107,22 +106,19 @@ final class NewDocuments {
     long now = System.nanoTime();
     return pending
         .entrySet()
-        .removeIf(
-            entry -> {
-              Document document = entry.getKey();
-              ObjectRights rights =
-                  chain
-                      .views()
-                      .newerThan(document.resource, now, transaction::waiting)
-                      .find(chain.objectId(document.docId));
-              if (rights != null && !rights.owner().equals(entry.getValue().creator.did())) {
-                throw failed(
-                    document,
-                    entry.getValue(),
-                    alreadyRegistered(document.resource, document.docId));
-              }
-              return rights != null;
-            });
+        .removeIf(entry -> {
+          Document document = entry.getKey();
+          ObjectRights rights =
+              chain
+                  .views()
+                  .newerThan(document.resource, now, transaction::waiting)
+                  .find(chain.objectId(document.docId));
+          if (rights != null && !rights.owner().equals(entry.getValue().creator.did())) {
+            throw failed(
+                document, entry.getValue(), alreadyRegistered(document.resource, document.docId));
+          }
+          return rights != null;
+        });
   }
 
   /** Returns whether a failed request has taken a document out of the transaction again. */

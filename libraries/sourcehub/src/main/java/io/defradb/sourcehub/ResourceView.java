@@ -57,12 +57,8 @@ final class ResourceView {
     }
     permissions
         .values()
-        .forEach(
-            expression ->
-                FOLLOWED
-                    .matcher(expression)
-                    .results()
-                    .forEach(found -> followed.add(found.group(1))));
+        .forEach(expression ->
+            FOLLOWED.matcher(expression).results().forEach(found -> followed.add(found.group(1))));
     group(records.value());
   }
 

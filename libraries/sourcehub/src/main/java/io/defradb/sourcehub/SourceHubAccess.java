@@ -94,11 +94,10 @@ public final class SourceHubAccess implements ExternalAccess {
 
   private synchronized void wake(RightsWatcher watcher) {
     if (!thread.isShutdown() && isWakeQueued.compareAndSet(false, true)) {
-      thread.execute(
-          () -> {
-            isWakeQueued.set(false);
-            watcher.run();
-          });
+      thread.execute(() -> {
+        isWakeQueued.set(false);
+        watcher.run();
+      });
     }
   }
 

@@ -52,11 +52,10 @@ class DefraAutoConfigurationTest {
     withKey.run(context -> context.getBean(EmbeddedDatabase.class).addSchema(TYPE));
 
     withoutKey.run(context -> assertThat(context).getFailure().hasMessageContaining("encrypted"));
-    withKey.run(
-        context -> {
-          assertThat(context).doesNotHaveBean(Sync.class).doesNotHaveBean(DefraClient.class);
-          assertThat(context.getBean(EmbeddedDatabase.class).collectionNames()).contains("Lake");
-        });
+    withKey.run(context -> {
+      assertThat(context).doesNotHaveBean(Sync.class).doesNotHaveBean(DefraClient.class);
+      assertThat(context.getBean(EmbeddedDatabase.class).collectionNames()).contains("Lake");
+    });
   }
 
   @Test
@@ -71,39 +70,36 @@ class DefraAutoConfigurationTest {
               "defradb.sync.peers[0]=" + hub.peerAddresses().get(0),
               "defradb.sync.collections=Lake",
               "defradb.sync.push-filters.Lake={\"name\": {\"_ne\": \"Private\"}}")
-          .run(
-              context -> {
-                Sync sync = context.getBean(Sync.class);
-                sync.awaitSynced(Duration.ofSeconds(30));
-                var lakes = context.getBean(EmbeddedDatabase.class).collection("Lake");
-                lakes.create(Map.of("name", "Private"));
-                lakes.create(Map.of("name", "Onega"));
-                sync.awaitSynced(Duration.ofSeconds(30));
-                assertThat(client.graphql("{ Lake { name } }", Map.of()).findValuesAsText("name"))
-                    .containsExactly("Onega");
+          .run(context -> {
+            Sync sync = context.getBean(Sync.class);
+            sync.awaitSynced(Duration.ofSeconds(30));
+            var lakes = context.getBean(EmbeddedDatabase.class).collection("Lake");
+            lakes.create(Map.of("name", "Private"));
+            lakes.create(Map.of("name", "Onega"));
+            sync.awaitSynced(Duration.ofSeconds(30));
+            assertThat(client.graphql("{ Lake { name } }", Map.of()).findValuesAsText("name"))
+                .containsExactly("Onega");
 
-                hub.close();
-                lakes.create(Map.of("name", "Ladoga"));
-                var meters = new SimpleMeterRegistry();
-                context.getBean(MeterBinder.class).bindTo(meters);
-                assertThat(meters.getMeters())
-                    .as("the gauges of released builds")
-                    .extracting(meter -> meter.getId().getName())
-                    .contains(
-                        "defradb.store.error",
-                        "defradb.sync.state",
-                        "defradb.sync.pending",
-                        "defradb.sync.peers",
-                        "defradb.sync.problems");
-                await()
-                    .atMost(Duration.ofSeconds(30))
-                    .untilAsserted(
-                        () -> {
-                          assertThat(health(context)).startsWith("UP").contains("state=OFFLINE");
-                          assertThat(meters.get("defradb.sync.pending").gauge().value())
-                              .isEqualTo(1);
-                        });
-              });
+            hub.close();
+            lakes.create(Map.of("name", "Ladoga"));
+            var meters = new SimpleMeterRegistry();
+            context.getBean(MeterBinder.class).bindTo(meters);
+            assertThat(meters.getMeters())
+                .as("the gauges of released builds")
+                .extracting(meter -> meter.getId().getName())
+                .contains(
+                    "defradb.store.error",
+                    "defradb.sync.state",
+                    "defradb.sync.pending",
+                    "defradb.sync.peers",
+                    "defradb.sync.problems");
+            await()
+                .atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> {
+                  assertThat(health(context)).startsWith("UP").contains("state=OFFLINE");
+                  assertThat(meters.get("defradb.sync.pending").gauge().value()).isEqualTo(1);
+                });
+          });
     }
   }
 
@@ -117,14 +113,13 @@ class DefraAutoConfigurationTest {
       for (String value : List.of(token, "")) {
         application
             .withPropertyValues("defradb.directory=" + data, "defradb.sync.join-token=" + value)
-            .run(
-                context -> {
-                  context.getBean(Sync.class).awaitSynced(Duration.ofSeconds(30));
-                  assertThat(context.getBean(EmbeddedDatabase.class).collectionNames())
-                      .contains("Lake");
-                  assertThat(context.getBean(DefraSyncProperties.class).toString())
-                      .doesNotContain(token);
-                });
+            .run(context -> {
+              context.getBean(Sync.class).awaitSynced(Duration.ofSeconds(30));
+              assertThat(context.getBean(EmbeddedDatabase.class).collectionNames())
+                  .contains("Lake");
+              assertThat(context.getBean(DefraSyncProperties.class).toString())
+                  .doesNotContain(token);
+            });
       }
     }
   }
@@ -135,14 +130,13 @@ class DefraAutoConfigurationTest {
     try (DefraNode node = DefraNode.builder().owner(owner).start()) {
       application
           .withPropertyValues("defradb.url=" + node.url(), "defradb.identity-key=" + KEY)
-          .run(
-              context -> {
-                assertThat(context).doesNotHaveBean(EmbeddedDatabase.class);
-                context.getBean(DefraClient.class).addSchema(TYPE);
-                assertThat(health(context)).startsWith("UP");
-                node.close();
-                assertThat(health(context)).startsWith("DOWN");
-              });
+          .run(context -> {
+            assertThat(context).doesNotHaveBean(EmbeddedDatabase.class);
+            context.getBean(DefraClient.class).addSchema(TYPE);
+            assertThat(health(context)).startsWith("UP");
+            node.close();
+            assertThat(health(context)).startsWith("DOWN");
+          });
     }
   }
 
@@ -151,12 +145,11 @@ class DefraAutoConfigurationTest {
     application
         .withBean("own", EmbeddedDatabase.class, () -> EmbeddedDatabase.builder().open())
         .withPropertyValues("defradb.sync.collections=Lake", "defradb.sync.enabled=false")
-        .run(
-            context -> {
-              assertThat(health(context)).isEqualTo("UP {own=available}");
-              context.getBean(EmbeddedDatabase.class).close();
-              assertThat(health(context)).startsWith("DOWN");
-            });
+        .run(context -> {
+          assertThat(health(context)).isEqualTo("UP {own=available}");
+          context.getBean(EmbeddedDatabase.class).close();
+          assertThat(health(context)).startsWith("DOWN");
+        });
   }
 
   @Test
@@ -166,11 +159,10 @@ class DefraAutoConfigurationTest {
         .withBean(Listener.class)
         .withPropertyValues(
             "defradb.in-memory=true", "defradb.sync.listen=" + LOOPBACK, "defradb.sync.push=Lake")
-        .run(
-            context -> {
-              beans.set(context.getBean(Listener.class));
-              assertThat(beans.get().status).succeedsWithin(Duration.ofSeconds(30));
-            });
+        .run(context -> {
+          beans.set(context.getBean(Listener.class));
+          assertThat(beans.get().status).succeedsWithin(Duration.ofSeconds(30));
+        });
     assertThat(beans.get().sync.status().state()).isEqualTo(SyncStatus.State.CLOSED);
   }
 
@@ -192,12 +184,11 @@ class DefraAutoConfigurationTest {
         .withClassLoader(
             new FilteredClassLoader("org.springframework.boot.actuate", "io.micrometer"))
         .withPropertyValues("defradb.in-memory=true")
-        .run(
-            context ->
-                assertThat(context)
-                    .hasSingleBean(EmbeddedDatabase.class)
-                    .doesNotHaveBean("defradbHealthIndicator")
-                    .doesNotHaveBean("defradbMetrics"));
+        .run(context ->
+            assertThat(context)
+                .hasSingleBean(EmbeddedDatabase.class)
+                .doesNotHaveBean("defradbHealthIndicator")
+                .doesNotHaveBean("defradbMetrics"));
   }
 
   @ParameterizedTest
@@ -215,13 +206,12 @@ class DefraAutoConfigurationTest {
       String properties, String error) {
     application
         .withPropertyValues(properties.replaceAll("\\S+", "defradb.$0").split(" "))
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .rootCause()
-                    .hasMessageContaining(error)
-                    .hasMessageNotContaining("hidden"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .rootCause()
+                .hasMessageContaining(error)
+                .hasMessageNotContaining("hidden"));
   }
 
   private static String health(ApplicationContext context) {

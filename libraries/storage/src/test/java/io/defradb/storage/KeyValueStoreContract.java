@@ -386,17 +386,16 @@ public abstract class KeyValueStoreContract {
   void readersSeeWholeBatchesWhileWritersWrite() throws Exception {
     var isDone = new AtomicBoolean();
     CompletableFuture<Integer> reader =
-        CompletableFuture.supplyAsync(
-            () -> {
-              int reads = 0;
-              while (!isDone.get() || reads == 0) {
-                try (Snapshot snapshot = store.snapshot()) {
-                  assertThat(get(snapshot, POINT, "n")).isEqualTo(get(snapshot, SCAN, "n"));
-                }
-                reads++;
-              }
-              return reads;
-            });
+        CompletableFuture.supplyAsync(() -> {
+          int reads = 0;
+          while (!isDone.get() || reads == 0) {
+            try (Snapshot snapshot = store.snapshot()) {
+              assertThat(get(snapshot, POINT, "n")).isEqualTo(get(snapshot, SCAN, "n"));
+            }
+            reads++;
+          }
+          return reads;
+        });
     for (int i = 0; i < 500; i++) {
       byte[] value = bytes(Integer.toString(i));
       store.write(

@@ -38,11 +38,10 @@ public final class IcebergCommand {
   public static void main(String[] arguments) {
     var command =
         new CommandLine(new IcebergCommand())
-            .setExecutionExceptionHandler(
-                (failure, line, result) -> {
-                  line.getErr().println("Error: " + withFlags(failure));
-                  return 1;
-                });
+            .setExecutionExceptionHandler((failure, line, result) -> {
+              line.getErr().println("Error: " + withFlags(failure));
+              return 1;
+            });
     System.exit(command.execute(arguments));
   }
 

@@ -236,12 +236,11 @@ final class TableWriter implements AutoCloseable {
     Map<Integer, Long> stored = table.progress().offsets();
     Map<Integer, Long> starts = losses.open(added.stream().map(TopicPartition::partition).toList());
     consumer.assign(partitions);
-    starts.forEach(
-        (partition, start) -> {
-          batch.open(partition, stored.getOrDefault(partition, 0L));
-          batch.advance(partition, start);
-          consumer.seek(new TopicPartition(topic, partition), start);
-        });
+    starts.forEach((partition, start) -> {
+      batch.open(partition, stored.getOrDefault(partition, 0L));
+      batch.advance(partition, start);
+      consumer.seek(new TopicPartition(topic, partition), start);
+    });
   }
 
   private void resume() throws IOException {

@@ -28,10 +28,8 @@ class TableContractTest extends WriterContract {
     var consumer = new MockConsumer<byte[], byte[]>("none");
     consumer.updatePartitions(TOPIC, List.of(new PartitionInfo(TOPIC, 0, null, null, null)));
     var isDone = new AtomicBoolean();
-    consumer.schedulePollTask(
-        () ->
-            recordsFrom(consumer.position(new TopicPartition(TOPIC, 0)))
-                .forEach(consumer::addRecord));
+    consumer.schedulePollTask(() ->
+        recordsFrom(consumer.position(new TopicPartition(TOPIC, 0))).forEach(consumer::addRecord));
     consumer.schedulePollTask(() -> isDone.set(true));
     try (HadoopCatalog catalog = catalog()) {
       var table =

@@ -92,17 +92,16 @@ final class CollectionWriter implements AutoCloseable {
   private LossWatch.Progress storedProgress() {
     Map<Integer, Long> offsets = new HashMap<>();
     Map<Integer, Long> readMillis = new HashMap<>();
-    changelogs.forEach(
-        (partition, changelog) -> {
-          WriterState.Position position = stored.partitions().get(partition);
-          if (position != null && changelog.written() >= position.written()) {
-            changelog.readTo(position.next());
-            readMillis.put(partition, position.readMillis());
-          }
-          if (position != null || changelog.next() > offsetBase) {
-            offsets.put(partition, Math.max(0, changelog.next() - offsetBase));
-          }
-        });
+    changelogs.forEach((partition, changelog) -> {
+      WriterState.Position position = stored.partitions().get(partition);
+      if (position != null && changelog.written() >= position.written()) {
+        changelog.readTo(position.next());
+        readMillis.put(partition, position.readMillis());
+      }
+      if (position != null || changelog.next() > offsetBase) {
+        offsets.put(partition, Math.max(0, changelog.next() - offsetBase));
+      }
+    });
     return new LossWatch.Progress(stored.topicId(), offsets, readMillis);
   }
 

@@ -42,9 +42,8 @@ record Columns(Map<String, String> types) {
   /** Returns false if a common column has two types, because such rows cannot share a file. */
   boolean fitsWith(Columns other) {
     return other.types.entrySet().stream()
-        .allMatch(
-            column ->
-                types.getOrDefault(column.getKey(), column.getValue()).equals(column.getValue()));
+        .allMatch(column ->
+            types.getOrDefault(column.getKey(), column.getValue()).equals(column.getValue()));
   }
 
   /** Returns these columns, followed by the additional ones of {@code other}. */
@@ -71,16 +70,15 @@ record Columns(Map<String, String> types) {
    */
   String replacedTimes(Map<String, String> typesInFiles) {
     var replaced = new StringJoiner(", ", " REPLACE (", ")").setEmptyValue("");
-    types.forEach(
-        (name, type) -> {
-          String column = Sql.name(name);
-          String before = typesInFiles.getOrDefault(name, "");
-          if (type.equals("TIMESTAMPTZ") && before.equals("BIGINT")) {
-            replaced.add("epoch_ms(" + column + ") AS " + column);
-          } else if (type.equals("TIMESTAMPTZ[]") && before.equals("BIGINT[]")) {
-            replaced.add("[epoch_ms(t) FOR t IN " + column + "] AS " + column);
-          }
-        });
+    types.forEach((name, type) -> {
+      String column = Sql.name(name);
+      String before = typesInFiles.getOrDefault(name, "");
+      if (type.equals("TIMESTAMPTZ") && before.equals("BIGINT")) {
+        replaced.add("epoch_ms(" + column + ") AS " + column);
+      } else if (type.equals("TIMESTAMPTZ[]") && before.equals("BIGINT[]")) {
+        replaced.add("[epoch_ms(t) FOR t IN " + column + "] AS " + column);
+      }
+    });
     return replaced.toString();
   }
 

@@ -207,14 +207,13 @@ public final class CurrentRows implements Closeable {
     ArrayNode structure = JsonNodeFactory.instance.arrayNode();
     columns.types().forEach(structure.addObject().put(Change.DOC_ID, "VARCHAR")::put);
     var sql = new StringBuilder("SELECT 1");
-    types.forEach(
-        (column, type) ->
-            sql.append(
-                columns.types().containsKey(column)
-                    ? (", CASE WHEN %1$s IS NOT NULL THEN coalesce("
-                            + "to_json(TRY_CAST(%1$s AS %2$s))::VARCHAR, 'unfit') END, false")
-                        .formatted(Sql.name(column), type)
-                    : ", NULL, false"));
+    types.forEach((column, type) ->
+        sql.append(
+            columns.types().containsKey(column)
+                ? (", CASE WHEN %1$s IS NOT NULL THEN coalesce("
+                        + "to_json(TRY_CAST(%1$s AS %2$s))::VARCHAR, 'unfit') END, false")
+                    .formatted(Sql.name(column), type)
+                : ", NULL, false"));
     return "%s FROM (SELECT *%s FROM (SELECT unnest(from_json(?::JSON, %s), max_depth := 2)))"
         .formatted(sql, columns.replacedTimes(storedTypes), Sql.text(structure.toString()));
   }

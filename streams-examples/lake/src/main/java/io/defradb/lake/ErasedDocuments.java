@@ -105,9 +105,8 @@ final class ErasedDocuments {
 
   private void remember(Set<String> docIds) throws IOException {
     List<String> lines = new ArrayList<>(List.of("")); // ends a line that a crash has truncated
-    docIds.forEach(
-        docId ->
-            lines.add(JsonNodeFactory.instance.objectNode().put(Change.DOC_ID, docId).toString()));
+    docIds.forEach(docId ->
+        lines.add(JsonNodeFactory.instance.objectNode().put(Change.DOC_ID, docId).toString()));
     Files.write(list, lines, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     CollectionFiles.sync(list);
     CollectionFiles.sync(collection);

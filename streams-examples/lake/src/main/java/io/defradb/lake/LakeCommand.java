@@ -39,11 +39,10 @@ public final class LakeCommand {
   static CommandLine commandLine() {
     return new CommandLine(new LakeCommand())
         .setCaseInsensitiveEnumValuesAllowed(true)
-        .setExecutionExceptionHandler(
-            (failure, line, result) -> {
-              line.getErr().println("Error: " + shown(failure.getMessage()));
-              return 1;
-            });
+        .setExecutionExceptionHandler((failure, line, result) -> {
+          line.getErr().println("Error: " + shown(failure.getMessage()));
+          return 1;
+        });
   }
 
   /** Returns a message with its line breaks and without terminal control characters. */

@@ -125,9 +125,8 @@ final class LakeWriter implements AutoCloseable {
     for (String topic : collections.keySet()) {
       collection(topic)
           .finish()
-          .forEach(
-              (partition, next) ->
-                  offsets.put(new TopicPartition(topic, partition), new OffsetAndMetadata(next)));
+          .forEach((partition, next) ->
+              offsets.put(new TopicPartition(topic, partition), new OffsetAndMetadata(next)));
     }
     if (!offsets.isEmpty()) {
       consumer.commitAsync(offsets, null);

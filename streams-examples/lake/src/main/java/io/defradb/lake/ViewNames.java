@@ -28,9 +28,8 @@ record ViewNames(String documents, String changes) {
     }
     documents.replaceAll((collection, name) -> name.isEmpty() ? free(collection, taken) : name);
     SortedMap<String, ViewNames> names = new TreeMap<>();
-    documents.forEach(
-        (collection, name) ->
-            names.put(collection, new ViewNames(name, free(name + CHANGES, taken))));
+    documents.forEach((collection, name) ->
+        names.put(collection, new ViewNames(name, free(name + CHANGES, taken))));
     return names;
   }
 

@@ -71,11 +71,10 @@ class LakeWriterTest {
   @Test
   void givenAnUnreadableRecord_whenItStopsTheWriter_thenAllEarlierRowsAreWritten()
       throws Exception {
-    consumer.schedulePollTask(
-        () -> {
-          consumer.addRecord(Records.record(OTHER, 0, 0, 1, "", EVENT));
-          consumer.addRecord(Records.record(TOPIC, 0, 0, 1, "", EVENT));
-        });
+    consumer.schedulePollTask(() -> {
+      consumer.addRecord(Records.record(OTHER, 0, 0, 1, "", EVENT));
+      consumer.addRecord(Records.record(TOPIC, 0, 0, 1, "", EVENT));
+    });
     consumer.schedulePollTask(() -> consumer.addRecord(Records.record(TOPIC, 0, 1, 1, "", "?")));
     try (Connection duck = Lake.memory();
         var writer = writer(duck)) {

@@ -95,14 +95,13 @@ public final class Enrichment {
     JsonNode values =
         row == null ? JsonNodeFactory.instance.objectNode() : ChangeEvent.payload(row);
     ObjectNode update = JsonNodeFactory.instance.objectNode();
-    fields.forEach(
-        (from, to) -> {
-          JsonNode wanted = values.path(from);
-          JsonNode present = document.path(to);
-          if (!isSame(wanted, present)) {
-            update.set(to, isAbsent(wanted) ? JsonNodeFactory.instance.nullNode() : wanted);
-          }
-        });
+    fields.forEach((from, to) -> {
+      JsonNode wanted = values.path(from);
+      JsonNode present = document.path(to);
+      if (!isSame(wanted, present)) {
+        update.set(to, isAbsent(wanted) ? JsonNodeFactory.instance.nullNode() : wanted);
+      }
+    });
     return update;
   }
 

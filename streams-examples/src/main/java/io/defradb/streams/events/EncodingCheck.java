@@ -39,18 +39,17 @@ final class EncodingCheck {
    */
   void check(String docId, JsonNode value) {
     FieldEncodings.of(FieldEncodings.documentSchema(value))
-        .forEach(
-            (field, sent) -> {
-              if (!adopt(field, sent)) {
-                throw new IllegalArgumentException(
-                    ("The field %s of the document %s arrives in the encoding \"%s\", but the table"
-                            + " has \"%s\": a type, a mask or another setting of the source has"
-                            + " changed. To convert the table, run with --changed-fields %1$s until a"
-                            + " new snapshot of the source has replaced all rows. If the node evicts"
-                            + " documents, start another example on a new topic instead")
-                        .formatted(field, docId, sent, encodings.get(field)));
-              }
-            });
+        .forEach((field, sent) -> {
+          if (!adopt(field, sent)) {
+            throw new IllegalArgumentException(
+                ("The field %s of the document %s arrives in the encoding \"%s\", but the table"
+                        + " has \"%s\": a type, a mask or another setting of the source has"
+                        + " changed. To convert the table, run with --changed-fields %1$s until a"
+                        + " new snapshot of the source has replaced all rows. If the node evicts"
+                        + " documents, start another example on a new topic instead")
+                    .formatted(field, docId, sent, encodings.get(field)));
+          }
+        });
   }
 
   /** Stores an encoding, and returns false instead if the field must keep another one. */

@@ -52,12 +52,11 @@ final class NoticeProcessor extends ContextualFixedKeyProcessor<JsonNode, JsonNo
   private Map<String, String> newEncodings(JsonNode value) {
     Map<String, String> added = new HashMap<>();
     FieldEncodings.of(FieldEncodings.documentSchema(value))
-        .forEach(
-            (field, encoding) -> {
-              if (knownEncodings.add(Map.entry(field, encoding))) {
-                added.put(field, encoding);
-              }
-            });
+        .forEach((field, encoding) -> {
+          if (knownEncodings.add(Map.entry(field, encoding))) {
+            added.put(field, encoding);
+          }
+        });
     return added;
   }
 }

@@ -64,12 +64,11 @@ public final class Materialisation {
     ObjectNode more = JsonNodeFactory.instance.objectNode();
     document
         .properties()
-        .forEach(
-            field -> {
-              if (!known.contains(field.getKey()) && !field.getValue().isNull()) {
-                more.set(field.getKey(), field.getValue());
-              }
-            });
+        .forEach(field -> {
+          if (!known.contains(field.getKey()) && !field.getValue().isNull()) {
+            more.set(field.getKey(), field.getValue());
+          }
+        });
     row.put("_version", DocumentTable.version(from));
     if (document.has(ChangeEvent.OMITTED)) {
       row.set(ChangeEvent.OMITTED, document.get(ChangeEvent.OMITTED));

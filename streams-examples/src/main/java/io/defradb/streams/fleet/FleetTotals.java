@@ -90,12 +90,11 @@ public final class FleetTotals {
     ObjectNode sum = total.deepCopy();
     amounts
         .properties()
-        .forEach(
-            amount -> {
-              BigDecimal before = total.path(amount.getKey()).decimalValue();
-              BigDecimal change = amount.getValue().decimalValue();
-              sum.put(amount.getKey(), sign > 0 ? before.add(change) : before.subtract(change));
-            });
+        .forEach(amount -> {
+          BigDecimal before = total.path(amount.getKey()).decimalValue();
+          BigDecimal change = amount.getValue().decimalValue();
+          sum.put(amount.getKey(), sign > 0 ? before.add(change) : before.subtract(change));
+        });
     return sum.path("documents").asLong() == 0 ? null : sum;
   }
 }

@@ -100,12 +100,11 @@ final class TableQueries {
   PartialResult rowsHere(@Nullable String from, @Nullable String to, int limit) {
     ArrayNode found = JsonNodeFactory.instance.arrayNode();
     List<Integer> partitions =
-        read(
-            store -> {
-              try (var rows = store.range(from, to)) {
-                found.addAll(shown(rows, limit));
-              }
-            });
+        read(store -> {
+          try (var rows = store.range(from, to)) {
+            found.addAll(shown(rows, limit));
+          }
+        });
     return new PartialResult(found, partitions);
   }
 
@@ -120,14 +119,13 @@ final class TableQueries {
   PartialResult countHere() {
     var count = new LongAdder();
     List<Integer> partitions =
-        read(
-            store -> {
-              try (var rows = store.all()) {
-                while (rows.hasNext()) {
-                  count.add(table.shown().apply(rows.next().value) == null ? 0 : 1);
-                }
-              }
-            });
+        read(store -> {
+          try (var rows = store.all()) {
+            while (rows.hasNext()) {
+              count.add(table.shown().apply(rows.next().value) == null ? 0 : 1);
+            }
+          }
+        });
     return new PartialResult(JsonNodeFactory.instance.numberNode(count.sum()), partitions);
   }
 

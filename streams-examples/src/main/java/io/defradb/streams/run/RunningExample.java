@@ -34,17 +34,15 @@ public final class RunningExample {
   public static int await(KafkaStreams streams, AutoCloseable beside) throws InterruptedException {
     var ended = new CountDownLatch(1);
     var stopped = new CountDownLatch(1);
-    streams.setUncaughtExceptionHandler(
-        failure -> {
-          LOG.error("It ends: {}", explain(failure), failure);
-          return StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
-        });
-    streams.setStateListener(
-        (state, before) -> {
-          if (state == KafkaStreams.State.ERROR || state == KafkaStreams.State.NOT_RUNNING) {
-            ended.countDown();
-          }
-        });
+    streams.setUncaughtExceptionHandler(failure -> {
+      LOG.error("It ends: {}", explain(failure), failure);
+      return StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
+    });
+    streams.setStateListener((state, before) -> {
+      if (state == KafkaStreams.State.ERROR || state == KafkaStreams.State.NOT_RUNNING) {
+        ended.countDown();
+      }
+    });
     Runtime.getRuntime()
         .addShutdownHook(
             new Thread(

@@ -132,12 +132,11 @@ final class CommitHistoryVerifier implements Processor<JsonNode, JsonNode, Strin
     }
     List<KeyValue<String, JsonNode>> due = new ArrayList<>();
     try (var entries = wanted.all()) {
-      entries.forEachRemaining(
-          want -> {
-            if (want.value.has("until") && want.value.path("until").asLong() <= now) {
-              due.add(want);
-            }
-          });
+      entries.forEachRemaining(want -> {
+        if (want.value.has("until") && want.value.path("until").asLong() <= now) {
+          due.add(want);
+        }
+      });
     }
     for (var want : due) {
       JsonNode gap = want.value;

@@ -72,14 +72,12 @@ class LatestStateBrokerTest {
     await()
         .atMost(Duration.ofMinutes(3))
         .ignoreExceptions()
-        .untilAsserted(
-            () -> {
-              for (int port : ports) {
-                assertThat(sendRequest(port, "/count").asInt()).isEqualTo(DOCUMENTS);
-                assertThat(sendRequest(port, "/count?local=true").asInt())
-                    .isBetween(1, DOCUMENTS - 1);
-              }
-            });
+        .untilAsserted(() -> {
+          for (int port : ports) {
+            assertThat(sendRequest(port, "/count").asInt()).isEqualTo(DOCUMENTS);
+            assertThat(sendRequest(port, "/count?local=true").asInt()).isBetween(1, DOCUMENTS - 1);
+          }
+        });
     for (int port : ports) {
       assertThat(sendRequest(port, "/documents/" + docId(0)).isNull()).isTrue();
       assertThat(sendRequest(port, "/documents/bae-nobody").isNull()).isTrue();

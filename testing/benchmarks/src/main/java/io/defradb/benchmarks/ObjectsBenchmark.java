@@ -126,14 +126,13 @@ public final class ObjectsBenchmark {
         apis.forEach(api -> api.measure(rates));
         Collections.rotate(apis, 1);
       }
-      rates.forEach(
-          (name, all) -> {
-            List<Double> typedRates =
-                Objects.requireNonNull(rates.get(name.replaceAll(",.*", ", typed")));
-            System.out.printf(
-                "%-32s %,9.0f per second, typed: %.2f of it%n",
-                name, median(all::get), median(round -> typedRates.get(round) / all.get(round)));
-          });
+      rates.forEach((name, all) -> {
+        List<Double> typedRates =
+            Objects.requireNonNull(rates.get(name.replaceAll(",.*", ", typed")));
+        System.out.printf(
+            "%-32s %,9.0f per second, typed: %.2f of it%n",
+            name, median(all::get), median(round -> typedRates.get(round) / all.get(round)));
+      });
     }
   }
 

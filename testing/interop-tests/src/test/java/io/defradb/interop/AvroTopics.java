@@ -73,17 +73,16 @@ final class AvroTopics implements AutoCloseable {
       await()
           .pollInSameThread()
           .atMost(Duration.ofMinutes(2))
-          .until(
-              () -> {
-                cluster.requireHealth(connector);
-                for (var record : consumer.poll(Duration.ofMillis(100))) {
-                  events.add(
-                      new Event(
-                          print(keys.toConnectData(topic, record.headers(), record.key())),
-                          print(values.toConnectData(topic, record.headers(), record.value()))));
-                }
-                return events.size() >= count;
-              });
+          .until(() -> {
+            cluster.requireHealth(connector);
+            for (var record : consumer.poll(Duration.ofMillis(100))) {
+              events.add(
+                  new Event(
+                      print(keys.toConnectData(topic, record.headers(), record.key())),
+                      print(values.toConnectData(topic, record.headers(), record.value()))));
+            }
+            return events.size() >= count;
+          });
     }
     return events;
   }

@@ -138,28 +138,26 @@ class IcebergConnectorTest {
         IntStream.range(0, 5).forEach(i -> change(client));
         List<Map<String, String>> documents = documents(client);
         List<Table> tables = new ArrayList<>();
-        eventually(
-            () -> {
-              worker.requireHealth();
-              cluster.requireHealth("rest");
-              assertThat(jdbcCatalog.tableExists(TYPES) && restCatalog.tableExists(IN_REST))
-                  .isTrue();
-              tables.clear();
-              tables.addAll(
-                  List.of(
-                      jdbcCatalog.loadTable(CUSTOMERS),
-                      restCatalog.loadTable(IN_REST),
-                      jdbcCatalog.loadTable(TYPES)));
-              for (int i = 0; i < 2; i++) {
-                assertThat(tables.get(i).currentSnapshot()).isNotNull();
-                assertThat(tables.get(i).currentSnapshot().summary().get("defradb.position"))
-                    .contains("\"purged\":1");
-                assertThat(tables.get(i).properties().get("defradb.last-snapshot"))
-                    .contains(Long.toString(tables.get(i).currentSnapshot().snapshotId()));
-                assertRows("Java", IcebergReaders.byJava(tables.get(i)), documents);
-              }
-              assertRows("Java", IcebergReaders.byJava(tables.get(2)), List.of(TYPED_ROW));
-            });
+        eventually(() -> {
+          worker.requireHealth();
+          cluster.requireHealth("rest");
+          assertThat(jdbcCatalog.tableExists(TYPES) && restCatalog.tableExists(IN_REST)).isTrue();
+          tables.clear();
+          tables.addAll(
+              List.of(
+                  jdbcCatalog.loadTable(CUSTOMERS),
+                  restCatalog.loadTable(IN_REST),
+                  jdbcCatalog.loadTable(TYPES)));
+          for (int i = 0; i < 2; i++) {
+            assertThat(tables.get(i).currentSnapshot()).isNotNull();
+            assertThat(tables.get(i).currentSnapshot().summary().get("defradb.position"))
+                .contains("\"purged\":1");
+            assertThat(tables.get(i).properties().get("defradb.last-snapshot"))
+                .contains(Long.toString(tables.get(i).currentSnapshot().snapshotId()));
+            assertRows("Java", IcebergReaders.byJava(tables.get(i)), documents);
+          }
+          assertRows("Java", IcebergReaders.byJava(tables.get(2)), List.of(TYPED_ROW));
+        });
         worker.close();
         cluster.delete("rest");
         tables.forEach(Table::refresh);
@@ -201,12 +199,11 @@ class IcebergConnectorTest {
       DefraClient client, Catalog catalog, WorkerProcess worker, long goal) {
     for (long last = lastCommit(catalog); last < goal; last = lastCommit(catalog)) {
       long next = Math.min(goal, last + 100);
-      eventually(
-          () -> {
-            worker.requireHealth();
-            change(client);
-            assertThat(lastCommit(catalog)).isGreaterThanOrEqualTo(next);
-          });
+      eventually(() -> {
+        worker.requireHealth();
+        change(client);
+        assertThat(lastCommit(catalog)).isGreaterThanOrEqualTo(next);
+      });
     }
   }
 
@@ -243,11 +240,10 @@ class IcebergConnectorTest {
                   .get()
                   .offset();
       long deleted = end.call() + 5;
-      eventually(
-          () -> {
-            change(client);
-            assertThat(end.call()).isGreaterThan(deleted);
-          });
+      eventually(() -> {
+        change(client);
+        assertThat(end.call()).isGreaterThan(deleted);
+      });
       admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(deleted))).all().get();
     }
   }
@@ -307,11 +303,10 @@ class IcebergConnectorTest {
       Map<String, String> row = new HashMap<>();
       document
           .properties()
-          .forEach(
-              field ->
-                  row.put(
-                      field.getKey(),
-                      String.valueOf(JSON.convertValue(field.getValue(), Object.class))));
+          .forEach(field ->
+              row.put(
+                  field.getKey(),
+                  String.valueOf(JSON.convertValue(field.getValue(), Object.class))));
       documents.add(row);
     }
     return documents;

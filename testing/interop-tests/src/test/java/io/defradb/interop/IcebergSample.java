@@ -40,12 +40,11 @@ public final class IcebergSample {
   public static Catalog catalog(Map<String, String> connector) {
     Map<String, String> properties =
         new HashMap<>(Map.of("io-impl", "org.apache.iceberg.aws.s3.S3FileIO"));
-    connector.forEach(
-        (name, value) -> {
-          if (name.startsWith("iceberg.catalog.")) {
-            properties.put(name.substring("iceberg.catalog.".length()), value);
-          }
-        });
+    connector.forEach((name, value) -> {
+      if (name.startsWith("iceberg.catalog.")) {
+        properties.put(name.substring("iceberg.catalog.".length()), value);
+      }
+    });
     return CatalogUtil.buildIcebergCatalog("iceberg", properties, null);
   }
 }

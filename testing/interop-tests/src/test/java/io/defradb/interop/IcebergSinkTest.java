@@ -119,14 +119,13 @@ class IcebergSinkTest {
     await()
         .atMost(PATIENCE)
         .pollInterval(Duration.ofMillis(500))
-        .untilAsserted(
-            () -> {
-              testCluster.requireHealth("source");
-              testCluster.requireHealth("iceberg");
-              rows.clear();
-              rows.addAll(read(CHANGES));
-              assertThat(rows).hasSizeGreaterThanOrEqualTo(count);
-            });
+        .untilAsserted(() -> {
+          testCluster.requireHealth("source");
+          testCluster.requireHealth("iceberg");
+          rows.clear();
+          rows.addAll(read(CHANGES));
+          assertThat(rows).hasSizeGreaterThanOrEqualTo(count);
+        });
     assertThat(rows).hasSize(count);
     return rows;
   }
@@ -151,24 +150,22 @@ class IcebergSinkTest {
     changes.stream()
         .sorted(
             Comparator.comparing(row -> (Long) ((Record) row.getField("_cdc")).getField("offset")))
-        .forEach(
-            row ->
-                newest.put(
-                    ((Record) ((Record) row.getField("_cdc")).getField("key"))
-                        .getField("docID")
-                        .toString(),
-                    row));
+        .forEach(row ->
+            newest.put(
+                ((Record) ((Record) row.getField("_cdc")).getField("key"))
+                    .getField("docID")
+                    .toString(),
+                row));
     Map<String, Map<String, String>> living = new HashMap<>();
-    newest.forEach(
-        (docId, row) -> {
-          if (!cdc(row, "op").equals("D")) {
-            Map<String, String> values = new HashMap<>();
-            for (String field : List.of("name", "age", "generation", "city")) {
-              values.put(field, String.valueOf(row.getField(field)));
-            }
-            living.put(docId, values);
-          }
-        });
+    newest.forEach((docId, row) -> {
+      if (!cdc(row, "op").equals("D")) {
+        Map<String, String> values = new HashMap<>();
+        for (String field : List.of("name", "age", "generation", "city")) {
+          values.put(field, String.valueOf(row.getField(field)));
+        }
+        living.put(docId, values);
+      }
+    });
     return living;
   }
 

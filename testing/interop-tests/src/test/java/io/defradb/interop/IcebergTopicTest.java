@@ -158,12 +158,10 @@ class IcebergTopicTest {
   }
 
   private void awaitRows(String... numbers) {
-    eventually(
-        () ->
-            assertThat(
-                    IcebergReaders.byJava(catalog.loadTable(TableIdentifier.parse("lake.items"))))
-                .map(row -> row.get("n"))
-                .containsExactlyInAnyOrder(numbers));
+    eventually(() ->
+        assertThat(IcebergReaders.byJava(catalog.loadTable(TableIdentifier.parse("lake.items"))))
+            .map(row -> row.get("n"))
+            .containsExactlyInAnyOrder(numbers));
   }
 
   private void awaitFailure(String cause) {

@@ -35,13 +35,12 @@ class IcebergTransformTest {
           .extracting(row -> row.getStruct("_cdc").getString("op"))
           .containsExactly("I", "U", "D");
       assertThat(rows)
-          .allSatisfy(
-              row -> {
-                Struct cdc = row.getStruct("_cdc");
-                assertThat(cdc.getString("target")).isEqualTo("defra.User");
-                assertThat(cdc.getStruct("key").getString("docID")).startsWith("bae-");
-                assertThat(cdc.get("ts")).isNotNull();
-              });
+          .allSatisfy(row -> {
+            Struct cdc = row.getStruct("_cdc");
+            assertThat(cdc.getString("target")).isEqualTo("defra.User");
+            assertThat(cdc.getStruct("key").getString("docID")).startsWith("bae-");
+            assertThat(cdc.get("ts")).isNotNull();
+          });
     }
   }
 }

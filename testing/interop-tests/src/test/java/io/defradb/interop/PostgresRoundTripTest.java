@@ -127,9 +127,8 @@ class PostgresRoundTripTest {
         if (done % OPERATIONS_PER_RENAME == OPERATIONS_PER_COMPARISON) {
           awaitCopied(table, name);
           sink.put("field.rename", table.rename());
-          awaitWhileHealthy(
-              () ->
-                  reports.takeAll().stream().anyMatch(it -> it.reason().contains("field.rename")));
+          awaitWhileHealthy(() ->
+              reports.takeAll().stream().anyMatch(it -> it.reason().contains("field.rename")));
           cluster.start(sink.get("name"), sink);
         }
         table.change(Math.min(OPERATIONS - done, OPERATIONS_PER_COMPARISON));
@@ -269,14 +268,13 @@ class PostgresRoundTripTest {
         orders + "version.field=v",
         orders + "relation.fields=shop_id:seller->shops.id");
     awaitCollection("orders");
-    awaitWhileHealthy(
-        () ->
-            client.collection("orders").toString().contains("seller")
-                && client.collection("shops").toString().contains("shop_name")
-                && client
-                    .graphql("{ orders { no seller { shop_name } } }", Map.of())
-                    .toString()
-                    .matches("(?=.*North)(?=.*\"no\":2).*"));
+    awaitWhileHealthy(() ->
+        client.collection("orders").toString().contains("seller")
+            && client.collection("shops").toString().contains("shop_name")
+            && client
+                .graphql("{ orders { no seller { shop_name } } }", Map.of())
+                .toString()
+                .matches("(?=.*North)(?=.*\"no\":2).*"));
     start(
         sample("customers-source", 9002),
         avro,
@@ -340,18 +338,17 @@ class PostgresRoundTripTest {
   }
 
   private void awaitOnBothSides(String... names) {
-    awaitWhileHealthy(
-        () -> {
-          List<String> rows =
-              select(inventory, "SELECT name FROM customer0s ORDER BY id").stream()
-                  .map(row -> row.get("name"))
-                  .toList();
-          List<String> documents =
-              client
-                  .graphql("{ Customer0(order: {id: ASC}) { name } }", Map.of())
-                  .findValuesAsText("name");
-          return rows.equals(List.of(names)) && documents.equals(rows);
-        });
+    awaitWhileHealthy(() -> {
+      List<String> rows =
+          select(inventory, "SELECT name FROM customer0s ORDER BY id").stream()
+              .map(row -> row.get("name"))
+              .toList();
+      List<String> documents =
+          client
+              .graphql("{ Customer0(order: {id: ASC}) { name } }", Map.of())
+              .findValuesAsText("name");
+      return rows.equals(List.of(names)) && documents.equals(rows);
+    });
   }
 
   /** Waits until every change so far has arrived or was rejected. Each topic has one partition. */
@@ -411,13 +408,12 @@ class PostgresRoundTripTest {
     original
         .get(0)
         .values()
-        .forEach(
-            (column, value) -> {
-              String copied = copy.get(0).values().get(column);
-              if (!Objects.equals(value, copied)) {
-                text.append("%s: %.80s became %.80s; ".formatted(column, value, copied));
-              }
-            });
+        .forEach((column, value) -> {
+          String copied = copy.get(0).values().get(column);
+          if (!Objects.equals(value, copied)) {
+            text.append("%s: %.80s became %.80s; ".formatted(column, value, copied));
+          }
+        });
     return text.toString();
   }
 
@@ -458,11 +454,10 @@ class PostgresRoundTripTest {
     await()
         .atMost(PATIENCE)
         .pollInSameThread()
-        .until(
-            () -> {
-              connectors.forEach(cluster::requireHealth);
-              return condition.call();
-            });
+        .until(() -> {
+          connectors.forEach(cluster::requireHealth);
+          return condition.call();
+        });
   }
 
   /** Starts a sample with other converters, and with changes such as {@code key=value}. */

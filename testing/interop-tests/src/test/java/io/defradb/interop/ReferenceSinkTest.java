@@ -145,11 +145,10 @@ class ReferenceSinkTest {
     await()
         .atMost(PATIENCE)
         .pollInterval(Duration.ofSeconds(1))
-        .untilAsserted(
-            () ->
-                assertThat(documents(go))
-                    .anyMatch(it -> it.contains(lastChange))
-                    .containsExactlyInAnyOrderElementsOf(documents(java)));
+        .untilAsserted(() ->
+            assertThat(documents(go))
+                .anyMatch(it -> it.contains(lastChange))
+                .containsExactlyInAnyOrderElementsOf(documents(java)));
   }
 
   /** Returns each document, also if it is deleted, with its DocID, values and heads. */

@@ -85,11 +85,10 @@ public final class SeaweedServer implements AutoCloseable {
     await()
         .atMost(Duration.ofMinutes(3))
         .ignoreExceptions()
-        .until(
-            () -> {
-              put("s3", "/" + plain, "");
-              return put("s3", "/" + plain + "/probe", "x".repeat(10_000)) == 200;
-            });
+        .until(() -> {
+          put("s3", "/" + plain, "");
+          return put("s3", "/" + plain + "/probe", "x".repeat(10_000)) == 200;
+        });
     assertThat(put("s3tables", "/buckets", "{\"name\":\"" + ofCatalog + "\"}")).isEqualTo(200);
   }
 
@@ -97,26 +96,23 @@ public final class SeaweedServer implements AutoCloseable {
     URI uri = URI.create(s3Address() + path);
     SdkHttpRequest signed =
         AwsV4HttpSigner.create()
-            .sign(
-                request ->
-                    request
-                        .identity(AwsCredentialsIdentity.create(KEY, SECRET))
-                        .request(
-                            SdkHttpRequest.builder().method(SdkHttpMethod.PUT).uri(uri).build())
-                        .payload(ContentStreamProvider.fromUtf8String(body))
-                        .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, service)
-                        .putProperty(AwsV4HttpSigner.REGION_NAME, "us-east-1"))
+            .sign(request ->
+                request
+                    .identity(AwsCredentialsIdentity.create(KEY, SECRET))
+                    .request(SdkHttpRequest.builder().method(SdkHttpMethod.PUT).uri(uri).build())
+                    .payload(ContentStreamProvider.fromUtf8String(body))
+                    .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, service)
+                    .putProperty(AwsV4HttpSigner.REGION_NAME, "us-east-1"))
             .request();
     HttpRequest.Builder request =
         HttpRequest.newBuilder(uri)
             .timeout(Duration.ofSeconds(30))
             .PUT(HttpRequest.BodyPublishers.ofString(body));
-    signed.forEachHeader(
-        (name, values) -> {
-          if (!name.equalsIgnoreCase("Host")) {
-            request.header(name, values.get(0));
-          }
-        });
+    signed.forEachHeader((name, values) -> {
+      if (!name.equalsIgnoreCase("Host")) {
+        request.header(name, values.get(0));
+      }
+    });
     return http.send(request.build(), HttpResponse.BodyHandlers.discarding()).statusCode();
   }
 

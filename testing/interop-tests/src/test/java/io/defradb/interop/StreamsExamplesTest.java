@@ -212,13 +212,12 @@ class StreamsExamplesTest {
       testCluster.start("sink", sink(topic.url()));
       await()
           .atMost(Duration.ofMinutes(2))
-          .untilAsserted(
-              () -> {
-                testCluster.requireHealth("sink");
-                JsonNode found = topic.client().graphql("{ User { name height } }", Map.of());
-                assertThat(found.path("User").toString())
-                    .isEqualTo("[{\"height\":1.5,\"name\":\"Seven\"}]");
-              });
+          .untilAsserted(() -> {
+            testCluster.requireHealth("sink");
+            JsonNode found = topic.client().graphql("{ User { name height } }", Map.of());
+            assertThat(found.path("User").toString())
+                .isEqualTo("[{\"height\":1.5,\"name\":\"Seven\"}]");
+          });
       send(driver, topic.take(1));
       assertThat(table(driver, "out")).isEmpty();
     }

@@ -88,16 +88,15 @@ class FilteredReplicationSimulationTest {
     Map<String, JsonNode> there = documents(target);
     assertThat(everMatching).containsAll(there.keySet());
     documents(source)
-        .forEach(
-            (docId, user) -> {
-              JsonNode copy = there.get(docId);
-              if (isMatching(user)) {
-                assertThat(copy).isEqualTo(user);
-              } else if (copy != null) {
-                assertThat(isMatching(copy)).as(copy + " is now " + user).isFalse();
-                assertThat(copy.get("_deleted")).isEqualTo(user.get("_deleted"));
-              }
-            });
+        .forEach((docId, user) -> {
+          JsonNode copy = there.get(docId);
+          if (isMatching(user)) {
+            assertThat(copy).isEqualTo(user);
+          } else if (copy != null) {
+            assertThat(isMatching(copy)).as(copy + " is now " + user).isFalse();
+            assertThat(copy.get("_deleted")).isEqualTo(user.get("_deleted"));
+          }
+        });
   }
 
   @ParameterizedTest

@@ -372,9 +372,8 @@ final class NodesSimulation {
 
   private List<PendingCommit> pendingCommits(SimulatedNode node) {
     return node.pendingCommits().stream()
-        .filter(
-            pendingCommit ->
-                pendingCommit.docId() == null || !isHidden(pendingCommit.docId().text()))
+        .filter(pendingCommit ->
+            pendingCommit.docId() == null || !isHidden(pendingCommit.docId().text()))
         .toList();
   }
 
@@ -406,16 +405,14 @@ final class NodesSimulation {
       StoreAudit.run(replica.store(), replica.database());
       List<Cid> logged =
           replica.log(0).stream()
-              .filter(
-                  entry ->
-                      replica
-                          .database()
-                          .read(
-                              it ->
-                                  it.log()
-                                      .record(entry.seq())
-                                      .orElseThrow()
-                                      .hasBlocks())) // the audit checks repeated entries
+              .filter(entry ->
+                  replica
+                      .database()
+                      .read(it ->
+                          it.log()
+                              .record(entry.seq())
+                              .orElseThrow()
+                              .hasBlocks())) // the audit checks repeated entries
               .map(LogEntry::cid)
               .toList();
       assertThat(logged).as(node.name()).doesNotHaveDuplicates();
@@ -433,12 +430,11 @@ final class NodesSimulation {
     Set<Cid> blocks = new TreeSet<>();
     replica
         .tips()
-        .forEach(
-            (tip, collection) -> {
-              if (!isSecret || !collection.equals(ProtectedNotes.COLLECTION)) {
-                blocks.addAll(replica.below(tip).keySet());
-              }
-            });
+        .forEach((tip, collection) -> {
+          if (!isSecret || !collection.equals(ProtectedNotes.COLLECTION)) {
+            blocks.addAll(replica.below(tip).keySet());
+          }
+        });
     return blocks;
   }
 

@@ -156,13 +156,12 @@ final class Simulation {
     Duration begin = world.now();
     world.trace.remark("the world settles");
     boolean isSettled =
-        world.runUntil(
-            () -> {
-              world.trace.as("operator", () -> recover(world.now().minus(begin)));
-              observe();
-              verdict = judge.verdict(next -> each(feature -> feature.judge(next)));
-              return verdict.violations().isEmpty();
-            });
+        world.runUntil(() -> {
+          world.trace.as("operator", () -> recover(world.now().minus(begin)));
+          observe();
+          verdict = judge.verdict(next -> each(feature -> feature.judge(next)));
+          return verdict.violations().isEmpty();
+        });
     if (!isSettled) {
       verdict.violations().forEach(violation -> world.trace.remark("%s", violation.getMessage()));
       world

@@ -176,11 +176,10 @@ public final class CompareCommand implements Callable<Integer> {
   public static int execute(PrintWriter out, String... arguments) {
     return new CommandLine(new CompareCommand(out))
         .setOut(out)
-        .setExecutionExceptionHandler(
-            (failure, line, parsed) -> {
-              line.getErr().println("Error: " + Failures.describe(failure));
-              return FAILED;
-            })
+        .setExecutionExceptionHandler((failure, line, parsed) -> {
+          line.getErr().println("Error: " + Failures.describe(failure));
+          return FAILED;
+        })
         .execute(arguments);
   }
 

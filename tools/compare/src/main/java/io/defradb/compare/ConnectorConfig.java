@@ -52,11 +52,10 @@ final class ConnectorConfig {
     settings.putAll(overrides);
     settings
         .entrySet()
-        .removeIf(
-            it ->
-                ConfigTransformer.DEFAULT_PATTERN.matcher(it.getValue()).find()
-                    && (OF_WORKER.matcher(it.getKey()).lookingAt()
-                        || (!sendsSignals && it.getKey().startsWith("signal."))));
+        .removeIf(it ->
+            ConfigTransformer.DEFAULT_PATTERN.matcher(it.getValue()).find()
+                && (OF_WORKER.matcher(it.getKey()).lookingAt()
+                    || (!sendsSignals && it.getKey().startsWith("signal."))));
     return withSecrets(settings);
   }
 

@@ -39,12 +39,11 @@ final class Metrics implements AutoCloseable {
     Map<String, List<Result>> latest =
         report.results().stream().collect(Collectors.groupingBy(Result::collection));
     results.keySet().retainAll(latest.keySet());
-    latest.forEach(
-        (collection, ofHubs) -> {
-          if (!hasFailure(ofHubs) || hasDifference(ofHubs)) {
-            results.put(collection, ofHubs);
-          }
-        });
+    latest.forEach((collection, ofHubs) -> {
+      if (!hasFailure(ofHubs) || hasDifference(ofHubs)) {
+        results.put(collection, ofHubs);
+      }
+    });
     if (!hasFailure(report.results()) && !report.hasSilentHub()) {
       lastSuccessSeconds = now.getEpochSecond();
     }
@@ -61,15 +60,14 @@ final class Metrics implements AutoCloseable {
   private synchronized String toText() {
     var text = new StringBuilder();
     describe(text, "rows", "Rows by their state in the last comparison; the maximum over the hubs");
-    results.forEach(
-        (collection, ofHubs) -> {
-          for (Verdict verdict : Verdict.values()) {
-            long rows = ofHubs.stream().mapToLong(it -> it.tally().count(verdict)).max().orElse(0);
-            text.append("defradb_compare_rows{collection=\"").append(collection);
-            text.append("\",state=\"").append(Report.word(verdict)).append("\"} ");
-            text.append(rows).append('\n');
-          }
-        });
+    results.forEach((collection, ofHubs) -> {
+      for (Verdict verdict : Verdict.values()) {
+        long rows = ofHubs.stream().mapToLong(it -> it.tally().count(verdict)).max().orElse(0);
+        text.append("defradb_compare_rows{collection=\"").append(collection);
+        text.append("\",state=\"").append(Report.word(verdict)).append("\"} ");
+        text.append(rows).append('\n');
+      }
+    });
     describe(
         text, "last_success_timestamp_seconds", "End of the last run that compared all tables");
     text.append("defradb_compare_last_success_timestamp_seconds ").append(lastSuccessSeconds);

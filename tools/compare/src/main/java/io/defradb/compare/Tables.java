@@ -160,12 +160,11 @@ sealed interface Tables extends AutoCloseable {
     @Override
     public LakeTable of(String topic) {
       Map<String, String> converter = new HashMap<>();
-      source.forEach(
-          (key, value) -> {
-            if (key.startsWith(CONVERTER)) {
-              converter.put(key.substring(CONVERTER.length()), value);
-            }
-          });
+      source.forEach((key, value) -> {
+        if (key.startsWith(CONVERTER)) {
+          converter.put(key.substring(CONVERTER.length()), value);
+        }
+      });
       String name = table.isEmpty() ? topic.substring(topic.lastIndexOf('.') + 1) : table;
       return new ParquetFolder(lake.resolve(name), replacingFeed, converter);
     }

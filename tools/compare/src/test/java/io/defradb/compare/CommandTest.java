@@ -78,12 +78,11 @@ class CommandTest {
               "The writer reads no collection",
               "signal.enabled.channels=",
               "--repair needs");
-      errors.forEach(
-          (setting, error) -> {
-            Outcome outcome = Pipeline.run(pipeline.arguments("--repair", "--set", setting));
-            assertThat(outcome.text()).contains(error, "Result: failed");
-            assertThat(outcome.exitCode()).isEqualTo(2);
-          });
+      errors.forEach((setting, error) -> {
+        Outcome outcome = Pipeline.run(pipeline.arguments("--repair", "--set", setting));
+        assertThat(outcome.text()).contains(error, "Result: failed");
+        assertThat(outcome.exitCode()).isEqualTo(2);
+      });
     }
   }
 

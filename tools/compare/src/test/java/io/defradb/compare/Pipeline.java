@@ -115,11 +115,10 @@ final class Pipeline implements AutoCloseable {
 
   /** Waits until a node has exactly the users with these ages. */
   static void awaitAges(DefraClient node, String... ages) {
-    until(
-        () ->
-            node.graphql("{ User(order: {age: ASC}) { age } }", Map.of())
-                .findValuesAsText("age")
-                .equals(List.of(ages)));
+    until(() ->
+        node.graphql("{ User(order: {age: ASC}) { age } }", Map.of())
+            .findValuesAsText("age")
+            .equals(List.of(ages)));
   }
 
   static String mutate(DefraClient node, String mutation) throws InterruptedException {
@@ -132,11 +131,10 @@ final class Pipeline implements AutoCloseable {
   List<SourceRecord> take(int events) {
     delivered.clear();
     List<SourceRecord> records = new ArrayList<>();
-    until(
-        () -> {
-          records.addAll(source.poll());
-          return records.stream().filter(record -> record.value() != null).count() >= events;
-        });
+    until(() -> {
+      records.addAll(source.poll());
+      return records.stream().filter(record -> record.value() != null).count() >= events;
+    });
     return records;
   }
 
@@ -186,15 +184,14 @@ final class Pipeline implements AutoCloseable {
 
   /** Delivers all records until a command has ended. */
   <T> T deliverUntil(CompletableFuture<T> command) {
-    until(
-        () -> {
-          List<SourceRecord> records = source.poll();
-          if (!records.isEmpty()) {
-            delivered.addAll(records);
-            copy.write(records);
-          }
-          return command.isDone();
-        });
+    until(() -> {
+      List<SourceRecord> records = source.poll();
+      if (!records.isEmpty()) {
+        delivered.addAll(records);
+        copy.write(records);
+      }
+      return command.isDone();
+    });
     return command.join();
   }
 

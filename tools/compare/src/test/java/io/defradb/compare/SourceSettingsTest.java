@@ -142,11 +142,10 @@ class SourceSettingsTest {
 
       assertThat(Pipeline.run(arguments).expect(3, "1 unverifiable").text()).contains("concurrent");
 
-      Pipeline.until(
-          () -> {
-            pipeline.copy.write(pipeline.source.poll());
-            return Pipeline.run(arguments).exitCode() == 0;
-          });
+      Pipeline.until(() -> {
+        pipeline.copy.write(pipeline.source.poll());
+        return Pipeline.run(arguments).exitCode() == 0;
+      });
     }
   }
 

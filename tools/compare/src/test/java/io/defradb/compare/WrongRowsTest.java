@@ -159,15 +159,12 @@ class WrongRowsTest {
       Pipeline.awaitAges(client, ages);
       String keepers = "[" + client.call("GET", "/p2p/info", null) + "]";
       call("PUT", "/retention/User", "{\"evictAfter\":\"1s\",\"keepers\":" + keepers + "}");
-      Pipeline.until(
-          () -> {
-            for (var consumer : node.call("GET", "/changes/consumers", null)) {
-              node.releaseChanges(consumer.path("name").asText());
-            }
-            return node.graphql("{ User(showDeleted: true) { age } }", Map.of())
-                .path("User")
-                .isEmpty();
-          });
+      Pipeline.until(() -> {
+        for (var consumer : node.call("GET", "/changes/consumers", null)) {
+          node.releaseChanges(consumer.path("name").asText());
+        }
+        return node.graphql("{ User(showDeleted: true) { age } }", Map.of()).path("User").isEmpty();
+      });
     }
   }
 

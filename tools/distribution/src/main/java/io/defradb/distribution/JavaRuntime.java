@@ -81,11 +81,10 @@ final class JavaRuntime {
     }
     providers.add(1, CIPHERS);
     var ordered = providers.iterator();
-    lines.replaceAll(
-        line ->
-            line.startsWith(PROVIDER)
-                ? line.substring(0, line.indexOf('=') + 1) + ordered.next()
-                : line);
+    lines.replaceAll(line ->
+        line.startsWith(PROVIDER)
+            ? line.substring(0, line.indexOf('=') + 1) + ordered.next()
+            : line);
     Files.write(settings, lines);
   }
 

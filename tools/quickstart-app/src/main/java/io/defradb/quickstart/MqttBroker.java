@@ -69,20 +69,20 @@ final class MqttBroker implements AutoCloseable {
     String text =
         mosquitto.isPresent()
             ? """
-              user %2$s
-              listener %1$d 127.0.0.1
-              allow_anonymous true
-              max_queued_messages 1000000
-              persistence true
-              autosave_interval 10
-              """
+            user %2$s
+            listener %1$d 127.0.0.1
+            allow_anonymous true
+            max_queued_messages 1000000
+            persistence true
+            autosave_interval 10
+            """
             : """
-              host 127.0.0.1
-              port %1$d
-              allow_anonymous true
-              persistence_enabled false
-              telemetry_enabled false
-              """;
+            host 127.0.0.1
+            port %1$d
+            allow_anonymous true
+            persistence_enabled false
+            telemetry_enabled false
+            """;
     return String.format(Locale.ROOT, text, port, System.getProperty("user.name"));
   }
 

@@ -100,14 +100,13 @@ final class MqttScenario {
 
   private List<String> rows() throws InterruptedException {
     return lake.documents("Reading").values().stream()
-        .map(
-            row ->
-                row.get("sensor")
-                    + ","
-                    + OffsetDateTime.parse(Objects.requireNonNull(row.get("at")).replace(' ', 'T'))
-                        .toEpochSecond()
-                    + ","
-                    + row.get("watts"))
+        .map(row ->
+            row.get("sensor")
+                + ","
+                + OffsetDateTime.parse(Objects.requireNonNull(row.get("at")).replace(' ', 'T'))
+                    .toEpochSecond()
+                + ","
+                + row.get("watts"))
         .toList();
   }
 }

@@ -107,16 +107,14 @@ final class NodeApi {
   static Map<String, String> values(JsonNode row) {
     Map<String, String> values = new TreeMap<>();
     row.properties()
-        .forEach(
-            field -> {
-              JsonNode value = field.getValue();
-              if (value.isNumber()) {
-                values.put(
-                    field.getKey(), value.decimalValue().stripTrailingZeros().toPlainString());
-              } else if (!value.isNull()) {
-                values.put(field.getKey(), value.asText());
-              }
-            });
+        .forEach(field -> {
+          JsonNode value = field.getValue();
+          if (value.isNumber()) {
+            values.put(field.getKey(), value.decimalValue().stripTrailingZeros().toPlainString());
+          } else if (!value.isNull()) {
+            values.put(field.getKey(), value.asText());
+          }
+        });
     return values;
   }
 

@@ -132,13 +132,12 @@ public final class Quickstart implements Callable<Integer> {
     var interruption = new Interruption();
     var command =
         new CommandLine(new Quickstart(terminal, interruption))
-            .setExecutionExceptionHandler(
-                (failure, line, result) -> {
-                  if (!interruption.isRequested()) {
-                    System.err.println("Error: " + sentence(failure));
-                  }
-                  return 1;
-                });
+            .setExecutionExceptionHandler((failure, line, result) -> {
+              if (!interruption.isRequested()) {
+                System.err.println("Error: " + sentence(failure));
+              }
+              return 1;
+            });
     int code = command.execute(arguments);
     interruption.leave();
     System.exit(code);

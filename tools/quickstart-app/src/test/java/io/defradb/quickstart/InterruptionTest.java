@@ -16,17 +16,16 @@ final class InterruptionTest {
     var made = new CompletableFuture<Interruption>();
     var never = new CountDownLatch(1);
     var work =
-        new Thread(
-            () -> {
-              var interruption = new Interruption();
-              made.complete(interruption);
-              try {
-                never.await();
-              } catch (InterruptedException e) {
-                order.add("work interrupted");
-              }
-              interruption.leave();
-            });
+        new Thread(() -> {
+          var interruption = new Interruption();
+          made.complete(interruption);
+          try {
+            never.await();
+          } catch (InterruptedException e) {
+            order.add("work interrupted");
+          }
+          interruption.leave();
+        });
     work.start();
     Interruption interruption = made.get(60, TimeUnit.SECONDS);
 

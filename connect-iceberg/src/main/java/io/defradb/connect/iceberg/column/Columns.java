@@ -49,13 +49,12 @@ public final class Columns {
     List<NestedField> columns = new ArrayList<>(OWN.columns());
     var lastId = new AtomicInteger(OWN.highestFieldId());
     names(fields, OWN)
-        .forEach(
-            (field, name) -> {
-              Type type = type(field.schema(), lastId);
-              if (type != null) {
-                columns.add(NestedField.optional(lastId.incrementAndGet(), name, type));
-              }
-            });
+        .forEach((field, name) -> {
+          Type type = type(field.schema(), lastId);
+          if (type != null) {
+            columns.add(NestedField.optional(lastId.incrementAndGet(), name, type));
+          }
+        });
     return new Schema(columns);
   }
 
@@ -91,13 +90,12 @@ public final class Columns {
     UpdateSchema update = table.updateSchema();
     OWN.columns().forEach(own -> evolve(update, before, own.name(), own.type()));
     names(fields, before)
-        .forEach(
-            (field, name) -> {
-              Type type = typeOf(field);
-              if (type != null) {
-                evolve(update, before, name, type);
-              }
-            });
+        .forEach((field, name) -> {
+          Type type = typeOf(field);
+          if (type != null) {
+            evolve(update, before, name, type);
+          }
+        });
     if (!update.apply().sameSchema(before)) {
       List<String> returning =
           names(fields, before).values().stream().filter(name -> wasRemoved(table, name)).toList();

@@ -24,11 +24,9 @@ public final class RowMapping {
     empty = GenericRecord.create(table.schema());
     required = table.schema().columns().stream().filter(NestedField::isRequired).toList();
     Columns.names(document.fields(), table.schema())
-        .forEach(
-            (field, column) ->
-                targets.add(
-                    new Target(
-                        field.name(), column, FieldMapping.of(document, field, table, column))));
+        .forEach((field, column) ->
+            targets.add(
+                new Target(field.name(), column, FieldMapping.of(document, field, table, column))));
   }
 
   /**

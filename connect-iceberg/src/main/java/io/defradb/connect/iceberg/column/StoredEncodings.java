@@ -34,20 +34,19 @@ public final class StoredEncodings {
   public static void update(Table table, Schema document) {
     Map<String, String> added = new HashMap<>();
     Columns.names(document.fields(), table.schema())
-        .forEach(
-            (field, name) -> {
-              NestedField column = table.schema().asStruct().field(name);
-              if (column != null && Conversions.of(field.schema(), column.type()) != null) {
-                Encoding stored = of(table, column);
-                Encoding sent = Encoding.of(document, field, column.type());
-                if (stored == null) {
-                  warnIfInDoubt(table, field, column);
-                }
-                if (stored == null || sent.refines(stored)) {
-                  added.put(property(column), sent.name());
-                }
-              }
-            });
+        .forEach((field, name) -> {
+          NestedField column = table.schema().asStruct().field(name);
+          if (column != null && Conversions.of(field.schema(), column.type()) != null) {
+            Encoding stored = of(table, column);
+            Encoding sent = Encoding.of(document, field, column.type());
+            if (stored == null) {
+              warnIfInDoubt(table, field, column);
+            }
+            if (stored == null || sent.refines(stored)) {
+              added.put(property(column), sent.name());
+            }
+          }
+        });
     Set<String> dropped = new HashSet<>(table.properties().keySet());
     dropped.removeIf(name -> !name.startsWith(PREFIX));
     table.schema().columns().forEach(column -> dropped.remove(property(column)));

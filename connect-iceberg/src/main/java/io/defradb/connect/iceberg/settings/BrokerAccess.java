@@ -32,13 +32,12 @@ final class BrokerAccess {
   }
 
   private static void copy(Map<String, String> from, String prefix, Map<String, Object> to) {
-    from.forEach(
-        (name, value) -> {
-          if (name.startsWith(prefix)
-              && CONNECTION.matcher(name.substring(prefix.length())).matches()) {
-            to.put(name.substring(prefix.length()), value);
-          }
-        });
+    from.forEach((name, value) -> {
+      if (name.startsWith(prefix)
+          && CONNECTION.matcher(name.substring(prefix.length())).matches()) {
+        to.put(name.substring(prefix.length()), value);
+      }
+    });
   }
 
   private static Map<String, String> readWorker() {

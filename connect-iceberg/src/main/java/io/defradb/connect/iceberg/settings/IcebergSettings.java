@@ -258,12 +258,11 @@ public final class IcebergSettings {
 
   private Map<String, String> withPrefix(String prefix) {
     Map<String, String> found = new HashMap<>();
-    originals.forEach(
-        (name, value) -> {
-          if (name.startsWith(prefix)) {
-            found.put(name.substring(prefix.length()), value);
-          }
-        });
+    originals.forEach((name, value) -> {
+      if (name.startsWith(prefix)) {
+        found.put(name.substring(prefix.length()), value);
+      }
+    });
     return found;
   }
 

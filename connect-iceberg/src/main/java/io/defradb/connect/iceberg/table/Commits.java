@@ -82,11 +82,10 @@ final class Commits {
 
   /** Commits a snapshot that changes only the position. */
   void update(UnaryOperator<Position> change) throws IOException {
-    retry(
-        version -> {
-          version.commit(version.table().newFastAppend(), change.apply(version.position()));
-          return version;
-        });
+    retry(version -> {
+      version.commit(version.table().newFastAppend(), change.apply(version.position()));
+      return version;
+    });
   }
 
   private static void pause(long millisMax) throws IOException {

@@ -143,11 +143,10 @@ public final class CurrentStateTable {
         isRecorded = true;
       }
       RowMapping mapping =
-          table.retry(
-              version -> {
-                StoredEncodings.update(version.table(), document);
-                return new RowMapping(document, version.table());
-              });
+          table.retry(version -> {
+            StoredEncodings.update(version.table(), document);
+            return new RowMapping(document, version.table());
+          });
       if (mappings.size() == MAPPINGS_MAX) {
         mappings.clear();
       }

@@ -182,16 +182,15 @@ final class ForeignFiles {
     CloseableIterable<Record> rows =
         Parquet.read(table.io().newInputFile(location))
             .project(schema)
-            .createReaderFunc(
-                type -> {
-                  boolean deletesWithValues =
-                      column.equals(MetadataColumns.DELETE_FILE_PATH) && type.containsField("row");
-                  if (deletesWithValues
-                      || type.getType(column.name()).getId().intValue() != column.fieldId()) {
-                    throw new IllegalArgumentException("The file has other columns");
-                  }
-                  return GenericParquetReaders.buildReader(schema, type);
-                })
+            .createReaderFunc(type -> {
+              boolean deletesWithValues =
+                  column.equals(MetadataColumns.DELETE_FILE_PATH) && type.containsField("row");
+              if (deletesWithValues
+                  || type.getType(column.name()).getId().intValue() != column.fieldId()) {
+                throw new IllegalArgumentException("The file has other columns");
+              }
+              return GenericParquetReaders.buildReader(schema, type);
+            })
             .build();
     return CloseableIterable.transform(rows, row -> String.valueOf(row.get(0)));
   }

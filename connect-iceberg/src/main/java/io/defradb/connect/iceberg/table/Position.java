@@ -149,28 +149,27 @@ record Position(
 
   /** Returns the position after the records of a batch. */
   Position advancedTo(String name, Batch batch) {
-    return with(
-        next -> {
-          next.topic = name;
-          if (topicId == null) {
-            next.topicId = batch.topicId();
-            next.beginnings = batch.beginnings();
-          }
-          batch.ends().forEach((partition, end) -> next.offsets.merge(partition, end, Math::max));
-          batch
-              .readMillis()
-              .forEach((partition, time) -> next.readMillis.merge(partition, time, Math::max));
-          batch.spans().forEach((id, span) -> next.spans.merge(id, span, FeedSpan::plus));
-          for (SnapshotCoverage begun : batch.begun()) {
-            next.spans.computeIfPresent(begun.feed(), (id, span) -> span.afterBeginOf(begun));
-          }
-          next.spans.entrySet().stream()
-              .sorted(Comparator.comparingLong(span -> -span.getValue().lastMillis()))
-              .skip(SPANS_MAX)
-              .map(Map.Entry::getKey)
-              .toList()
-              .forEach(next.spans::remove);
-        });
+    return with(next -> {
+      next.topic = name;
+      if (topicId == null) {
+        next.topicId = batch.topicId();
+        next.beginnings = batch.beginnings();
+      }
+      batch.ends().forEach((partition, end) -> next.offsets.merge(partition, end, Math::max));
+      batch
+          .readMillis()
+          .forEach((partition, time) -> next.readMillis.merge(partition, time, Math::max));
+      batch.spans().forEach((id, span) -> next.spans.merge(id, span, FeedSpan::plus));
+      for (SnapshotCoverage begun : batch.begun()) {
+        next.spans.computeIfPresent(begun.feed(), (id, span) -> span.afterBeginOf(begun));
+      }
+      next.spans.entrySet().stream()
+          .sorted(Comparator.comparingLong(span -> -span.getValue().lastMillis()))
+          .skip(SPANS_MAX)
+          .map(Map.Entry::getKey)
+          .toList()
+          .forEach(next.spans::remove);
+    });
   }
 
   Position afterSweep(SnapshotCoverage snapshot) {
@@ -189,34 +188,31 @@ record Position(
 
   /** Returns the position at earlier offsets. Ended snapshots may have lost records. */
   Position rewoundTo(Map<Integer, Long> earlier) {
-    return with(
-        next -> {
-          earlier.forEach((partition, offset) -> next.offsets.merge(partition, offset, Math::min));
-          next.sweeps = List.of();
-        });
+    return with(next -> {
+      earlier.forEach((partition, offset) -> next.offsets.merge(partition, offset, Math::min));
+      next.sweeps = List.of();
+    });
   }
 
   /** Returns the position at the beginning of a topic that was created again. */
   Position inNewTopic(@Nullable String id) {
-    return with(
-        next -> {
-          next.topicId = id;
-          next.beginnings = Map.of();
-          next.offsets.clear();
-          next.readMillis.clear();
-          next.spans.replaceAll((any, span) -> span.inNewTopic());
-          next.sweeps = List.of();
-        });
+    return with(next -> {
+      next.topicId = id;
+      next.beginnings = Map.of();
+      next.offsets.clear();
+      next.readMillis.clear();
+      next.spans.replaceAll((any, span) -> span.inNewTopic());
+      next.sweeps = List.of();
+    });
   }
 
   Position withFeed(String current, long since, long latest, Set<String> past) {
-    return with(
-        next -> {
-          next.feed = current;
-          next.feedSince = since;
-          next.feedMillis = latest;
-          next.pastFeeds = past;
-        });
+    return with(next -> {
+      next.feed = current;
+      next.feedSince = since;
+      next.feedMillis = latest;
+      next.pastFeeds = past;
+    });
   }
 
   /** Lets all spans reach a sequence number, because the table has rows from before them. */

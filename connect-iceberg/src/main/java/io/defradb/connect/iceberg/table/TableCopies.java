@@ -101,16 +101,15 @@ final class TableCopies {
   static void record(Catalog catalog, TableIdentifier name, Commits commits, boolean isNew)
       throws IOException {
     boolean isListed = addToNamespace(catalog, name, commits.live());
-    commits.retry(
-        version -> {
-          Table table = version.table();
-          boolean needsMode = isListed && (isNew || !table.properties().containsKey(ON_COPY));
-          if (needsMode || !name.toString().equals(table.properties().get(NAME))) {
-            var update = table.updateProperties().set(NAME, name.toString());
-            (needsMode ? update.set(ON_COPY, isNew ? FAIL : WARN) : update).commit();
-          }
-          return version;
-        });
+    commits.retry(version -> {
+      Table table = version.table();
+      boolean needsMode = isListed && (isNew || !table.properties().containsKey(ON_COPY));
+      if (needsMode || !name.toString().equals(table.properties().get(NAME))) {
+        var update = table.updateProperties().set(NAME, name.toString());
+        (needsMode ? update.set(ON_COPY, isNew ? FAIL : WARN) : update).commit();
+      }
+      return version;
+    });
   }
 
   /** Returns whether the namespace has the table's UUID afterwards. */

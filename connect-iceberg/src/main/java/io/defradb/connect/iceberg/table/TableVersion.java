@@ -120,12 +120,11 @@ final class TableVersion {
   List<DeleteFile> obsoleteDeletes(Set<String> removed) throws IOException {
     Set<String> needed = new HashSet<>();
     files()
-        .forEach(
-            (location, task) -> {
-              if (!removed.contains(location)) {
-                task.deletes().forEach(file -> needed.add(file.location()));
-              }
-            });
+        .forEach((location, task) -> {
+          if (!removed.contains(location)) {
+            task.deletes().forEach(file -> needed.add(file.location()));
+          }
+        });
     List<DeleteFile> obsolete = new ArrayList<>();
     Snapshot snapshot = table.currentSnapshot();
     if (Integer.toString(needed.size())

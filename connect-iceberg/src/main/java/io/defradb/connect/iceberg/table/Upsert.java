@@ -66,19 +66,18 @@ final class Upsert {
   }
 
   Outcome step() throws IOException {
-    return commits.retry(
-        version -> {
-          try {
-            return attempt(version);
-          } catch (ConflictException | UnusableTableException e) {
-            throw e;
-          } catch (RuntimeException e) {
-            if (DocumentLists.forgetMissing(version)) {
-              return Outcome.PREPARING;
-            }
-            throw e;
-          }
-        });
+    return commits.retry(version -> {
+      try {
+        return attempt(version);
+      } catch (ConflictException | UnusableTableException e) {
+        throw e;
+      } catch (RuntimeException e) {
+        if (DocumentLists.forgetMissing(version)) {
+          return Outcome.PREPARING;
+        }
+        throw e;
+      }
+    });
   }
 
   private Outcome attempt(TableVersion version) throws IOException {
@@ -144,12 +143,11 @@ final class Upsert {
           isFeedReplaced ? rowsOfFeeds(files, task, formerFeeds(before, after)) : new BitSet();
       search
           .in(files, task.file())
-          .forEach(
-              (position, docId) -> {
-                if (latest.containsKey(docId)) {
-                  replaced.set(position);
-                }
-              });
+          .forEach((position, docId) -> {
+            if (latest.containsKey(docId)) {
+              replaced.set(position);
+            }
+          });
       files.delete(task, replaced, delta);
     }
     version.commit(delta, after);
@@ -164,11 +162,10 @@ final class Upsert {
   private void reportReturns(TableVersion version, Set<String> erased) {
     List<Change> ignored =
         batch.changes().stream()
-            .filter(
-                it ->
-                    erased.contains(it.docId())
-                        && it instanceof Change.Write write
-                        && write.document() != null)
+            .filter(it ->
+                erased.contains(it.docId())
+                    && it instanceof Change.Write write
+                    && write.document() != null)
             .toList();
     if (!ignored.isEmpty()) {
       counters.staleEvents().addAndGet(ignored.size());

@@ -35,28 +35,24 @@ final class ColumnUnits {
       RecordFields key, @Nullable RecordFields values, CollectionSchema shape) {
     Map<String, String> units = new TreeMap<>();
     key.entries()
-        .forEach(
-            (name, entry) -> {
-              String scale = parameter(entry, "scale");
-              if (!scale.isEmpty()
-                  && isOfDecimalColumn(entry)
-                  && shape.kinds().get(name) == FieldKind.STRING) {
-                units.put(name, "scale " + scale);
-              }
-            });
+        .forEach((name, entry) -> {
+          String scale = parameter(entry, "scale");
+          if (!scale.isEmpty()
+              && isOfDecimalColumn(entry)
+              && shape.kinds().get(name) == FieldKind.STRING) {
+            units.put(name, "scale " + scale);
+          }
+        });
     if (values != null) {
       values
           .entries()
-          .forEach(
-              (name, entry) -> {
-                String unit =
-                    entry.value() == null
-                        ? null
-                        : timeUnit(entry.schema(), shape.kinds().get(name));
-                if (unit != null) {
-                  units.put(name, unit);
-                }
-              });
+          .forEach((name, entry) -> {
+            String unit =
+                entry.value() == null ? null : timeUnit(entry.schema(), shape.kinds().get(name));
+            if (unit != null) {
+              units.put(name, unit);
+            }
+          });
     }
     return units;
   }
@@ -66,14 +62,13 @@ final class ColumnUnits {
     Set<String> names = new TreeSet<>();
     fields
         .entries()
-        .forEach(
-            (name, entry) -> {
-              String type = sourceType(entry);
-              if (isDecimal(key.path(name).textValue())
-                  && (type.isEmpty() || DECIMAL_TYPES.contains(type))) {
-                names.add(name);
-              }
-            });
+        .forEach((name, entry) -> {
+          String type = sourceType(entry);
+          if (isDecimal(key.path(name).textValue())
+              && (type.isEmpty() || DECIMAL_TYPES.contains(type))) {
+            names.add(name);
+          }
+        });
     return names;
   }
 
@@ -86,17 +81,16 @@ final class ColumnUnits {
     Set<String> names = new TreeSet<>();
     fields
         .entries()
-        .forEach(
-            (name, entry) -> {
-              boolean isNumber =
-                  FieldTypes.isDecimal(entry)
-                      || (shape != null && shape.decimals().contains(name))
-                      || (entry.value() instanceof Number
-                          && (isForeign || FieldTypes.of(entry) != FieldKind.INT));
-              if (isNumber && isDecimal(key.path(name).textValue())) {
-                names.add(name);
-              }
-            });
+        .forEach((name, entry) -> {
+          boolean isNumber =
+              FieldTypes.isDecimal(entry)
+                  || (shape != null && shape.decimals().contains(name))
+                  || (entry.value() instanceof Number
+                      && (isForeign || FieldTypes.of(entry) != FieldKind.INT));
+          if (isNumber && isDecimal(key.path(name).textValue())) {
+            names.add(name);
+          }
+        });
     return names;
   }
 

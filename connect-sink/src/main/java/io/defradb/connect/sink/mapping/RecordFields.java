@@ -72,22 +72,21 @@ record RecordFields(Map<String, Entry> entries) {
     }
     Map<String, Entry> entries = new LinkedHashMap<>();
     Map<String, String> oldNames = new HashMap<>();
-    fields.entries.forEach(
-        (oldName, entry) -> {
-          String name = names.getOrDefault(oldName, oldName);
-          Entry other = entries.get(name);
-          if (other == null || other.value() == null) {
-            entries.put(name, entry);
-            oldNames.put(name, oldName);
-          } else if (entry.value() != null
-              && !entry.value().equals(other.value())
-              && isWritten.test(name)) {
-            throw new UnmappableRecordException(
-                "two fields of the record get one name here: give one of them another name with"
-                    + " field.rename",
-                Map.of("Fields", oldNames.get(name) + " and " + oldName, "Name", name));
-          }
-        });
+    fields.entries.forEach((oldName, entry) -> {
+      String name = names.getOrDefault(oldName, oldName);
+      Entry other = entries.get(name);
+      if (other == null || other.value() == null) {
+        entries.put(name, entry);
+        oldNames.put(name, oldName);
+      } else if (entry.value() != null
+          && !entry.value().equals(other.value())
+          && isWritten.test(name)) {
+        throw new UnmappableRecordException(
+            "two fields of the record get one name here: give one of them another name with"
+                + " field.rename",
+            Map.of("Fields", oldNames.get(name) + " and " + oldName, "Name", name));
+      }
+    });
     return new RecordFields(entries);
   }
 

@@ -241,13 +241,12 @@ public final class RecordMapper {
       return change;
     }
     boolean hasVersion = versions.isInRewrittenDelete(record, change);
-    return change.filtered(
-        name -> {
-          String field = settings.renamedFields().getOrDefault(name, name);
-          return NodeNames.isReserved(name)
-              || settings.keyFields().contains(field)
-              || (hasVersion && field.equals(settings.versionField()));
-        });
+    return change.filtered(name -> {
+      String field = settings.renamedFields().getOrDefault(name, name);
+      return NodeNames.isReserved(name)
+          || settings.keyFields().contains(field)
+          || (hasVersion && field.equals(settings.versionField()));
+    });
   }
 
   /** Returns whether the collection is a log of records, and not a copy of the current rows. */
@@ -264,12 +263,11 @@ public final class RecordMapper {
       change
           .fields()
           .entries()
-          .forEach(
-              (name, entry) -> {
-                if (placeholder.matches(entry.value())) {
-                  unchanged.add(name);
-                }
-              });
+          .forEach((name, entry) -> {
+            if (placeholder.matches(entry.value())) {
+              unchanged.add(name);
+            }
+          });
     }
     return unchanged;
   }
@@ -286,11 +284,9 @@ public final class RecordMapper {
         fields.entries().keySet().stream().filter(NodeNames::isReserved).forEach(reserved::add);
       }
     }
-    reserved.removeIf(
-        name ->
-            settings.incrementFields().contains(name)
-                || !selection.isWritten(record, name)
-                    && (keyFields == null || !keyFields.has(name)));
+    reserved.removeIf(name ->
+        settings.incrementFields().contains(name)
+            || !selection.isWritten(record, name) && (keyFields == null || !keyFields.has(name)));
     if (reserved.isEmpty()) {
       return new HashMap<>();
     }
@@ -384,16 +380,15 @@ public final class RecordMapper {
     }
     keyFields
         .entries()
-        .forEach(
-            (name, key) -> {
-              RecordFields.Entry other = written.get(name);
-              if (other != null && !keys.isSame(name, key, other, shape)) {
-                throw new UnmappableRecordException(
-                    "a field has one value in the document's key and another in the record's value:"
-                        + " if the key's is right, leave out the other with field.exclude.list",
-                    Map.of("Field", name));
-              }
-            });
+        .forEach((name, key) -> {
+          RecordFields.Entry other = written.get(name);
+          if (other != null && !keys.isSame(name, key, other, shape)) {
+            throw new UnmappableRecordException(
+                "a field has one value in the document's key and another in the record's value:"
+                    + " if the key's is right, leave out the other with field.exclude.list",
+                Map.of("Field", name));
+          }
+        });
   }
 
   private String writeOperation(
@@ -431,11 +426,10 @@ public final class RecordMapper {
     Set<String> claims = claims(record);
     return change
         .fields()
-        .filtered(
-            name ->
-                selection.isWritten(record, name)
-                    && !claims.contains(name)
-                    && (!selection.isForeignKey(name) || shapes.wouldHave(collection, key, name)));
+        .filtered(name ->
+            selection.isWritten(record, name)
+                && !claims.contains(name)
+                && (!selection.isForeignKey(name) || shapes.wouldHave(collection, key, name)));
   }
 
   /** Returns the record's values that are not part of the key. */

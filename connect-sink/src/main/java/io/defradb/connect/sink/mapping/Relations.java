@@ -89,20 +89,19 @@ record Relations(SinkSettings settings, CollectionCatalog collectionCatalog, Key
     ObjectNode key = JsonNodeFactory.instance.objectNode();
     foreignKey
         .values()
-        .forEach(
-            (part, entry) -> {
-              JsonNode value =
-                  related == null || !related.has(part.keyField())
-                      ? ConnectValues.plain(entry.schema(), entry.value())
-                      : keys.value(part.keyField(), entry, related);
-              JsonNode other = key.replace(part.keyField(), value);
-              if (other != null && !other.equals(value)) {
-                throw new UnmappableRecordException(
-                    "two fields of the record identify different documents for a relation:"
-                        + " relation.fields names both",
-                    Map.of("Relation", part.relation(), "KeyField", part.keyField()));
-              }
-            });
+        .forEach((part, entry) -> {
+          JsonNode value =
+              related == null || !related.has(part.keyField())
+                  ? ConnectValues.plain(entry.schema(), entry.value())
+                  : keys.value(part.keyField(), entry, related);
+          JsonNode other = key.replace(part.keyField(), value);
+          if (other != null && !other.equals(value)) {
+            throw new UnmappableRecordException(
+                "two fields of the record identify different documents for a relation:"
+                    + " relation.fields names both",
+                Map.of("Relation", part.relation(), "KeyField", part.keyField()));
+          }
+        });
     return key;
   }
 }

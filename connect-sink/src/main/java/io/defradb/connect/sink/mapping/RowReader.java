@@ -131,11 +131,10 @@ final class RowReader {
     Set<String> numbers = ColumnUnits.numbers(key, current, shape, false);
     boolean isSame =
         key.entries().keySet().stream()
-            .allMatch(
-                name ->
-                    former.path(name).equals(current.path(name))
-                        || (numbers.contains(name)
-                            && ColumnUnits.isSameNumber(former.path(name), current.path(name))));
+            .allMatch(name ->
+                former.path(name).equals(current.path(name))
+                    || (numbers.contains(name)
+                        && ColumnUnits.isSameNumber(former.path(name), current.path(name))));
     return isSame ? null : former;
   }
 

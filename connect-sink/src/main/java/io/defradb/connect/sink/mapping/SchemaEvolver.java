@@ -200,13 +200,12 @@ final class SchemaEvolver {
     CollectionSchema missing = missing(now, key, values);
     missing
         .kinds()
-        .forEach(
-            (name, kind) -> {
-              NodeNames.requireField(name);
-              if (key != null && key.has(name)) {
-                requireKey(name, kind);
-              }
-            });
+        .forEach((name, kind) -> {
+          NodeNames.requireField(name);
+          if (key != null && key.has(name)) {
+            requireKey(name, kind);
+          }
+        });
     Map<String, FieldKind> kinds = new HashMap<>(now.kinds());
     kinds.putAll(missing.kinds());
     if (now.kinds().isEmpty()) {
@@ -256,15 +255,14 @@ final class SchemaEvolver {
     Set<String> decimals = new HashSet<>();
     values
         .entries()
-        .forEach(
-            (name, entry) -> {
-              // A key stays a plain String, because its digits decide the DocID.
-              if (kinds.get(name) == FieldKind.STRING
-                  && FieldTypes.isDecimal(entry)
-                  && (key == null || !key.has(name))) {
-                decimals.add(name);
-              }
-            });
+        .forEach((name, entry) -> {
+          // A key stays a plain String, because its digits decide the DocID.
+          if (kinds.get(name) == FieldKind.STRING
+              && FieldTypes.isDecimal(entry)
+              && (key == null || !key.has(name))) {
+            decimals.add(name);
+          }
+        });
     var missing = new CollectionSchema(shape.name(), kinds, counters, Set.of(), decimals, Map.of());
     if (!settings.areTypesDeclared()) {
       return missing;
@@ -276,13 +274,12 @@ final class SchemaEvolver {
   private void collect(Map<String, FieldKind> kinds, RecordFields record, CollectionSchema shape) {
     record
         .entries()
-        .forEach(
-            (name, entry) -> {
-              FieldKind kind = shape.has(name) ? null : FieldTypes.of(entry);
-              if (kind != null) {
-                boolean isAmount = settings.incrementFields().contains(name);
-                kinds.put(name, isAmount ? FieldTypes.countable(kind) : kind);
-              }
-            });
+        .forEach((name, entry) -> {
+          FieldKind kind = shape.has(name) ? null : FieldTypes.of(entry);
+          if (kind != null) {
+            boolean isAmount = settings.incrementFields().contains(name);
+            kinds.put(name, isAmount ? FieldTypes.countable(kind) : kind);
+          }
+        });
   }
 }

@@ -28,14 +28,13 @@ record TypeDeclarations(SinkSettings settings) {
     Map<String, LogicalType> types = new HashMap<>();
     fields
         .entries()
-        .forEach(
-            (name, entry) -> {
-              LogicalType type =
-                  shape.logicalTypes().containsKey(name) ? null : type(shape, name, entry);
-              if (type != null && !IMPLIED.contains(type)) {
-                types.put(name, type);
-              }
-            });
+        .forEach((name, entry) -> {
+          LogicalType type =
+              shape.logicalTypes().containsKey(name) ? null : type(shape, name, entry);
+          if (type != null && !IMPLIED.contains(type)) {
+            types.put(name, type);
+          }
+        });
     return types;
   }
 
@@ -51,23 +50,22 @@ record TypeDeclarations(SinkSettings settings) {
     }
     fields
         .entries()
-        .forEach(
-            (name, entry) -> {
-              LogicalType declared = shape.logicalTypes().get(name);
-              LogicalType column = declared == null ? null : type(shape, name, entry);
-              if (declared == null || column == null || declared.union(column).equals(declared)) {
-                return;
-              }
-              JsonNode key = operation.key();
-              JsonNode json =
-                  key != null && key.has(name) ? key.get(name) : operation.document().get(name);
-              if (json != null
-                  && !declared.accepts(
-                      DocumentJson.parseValue(
-                          shape.require(name), json.toString().getBytes(StandardCharsets.UTF_8)))) {
-                types.put(name, declared.union(column));
-              }
-            });
+        .forEach((name, entry) -> {
+          LogicalType declared = shape.logicalTypes().get(name);
+          LogicalType column = declared == null ? null : type(shape, name, entry);
+          if (declared == null || column == null || declared.union(column).equals(declared)) {
+            return;
+          }
+          JsonNode key = operation.key();
+          JsonNode json =
+              key != null && key.has(name) ? key.get(name) : operation.document().get(name);
+          if (json != null
+              && !declared.accepts(
+                  DocumentJson.parseValue(
+                      shape.require(name), json.toString().getBytes(StandardCharsets.UTF_8)))) {
+            types.put(name, declared.union(column));
+          }
+        });
     return types;
   }
 

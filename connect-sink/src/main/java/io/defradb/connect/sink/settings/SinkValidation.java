@@ -202,10 +202,9 @@ public final class SinkValidation {
   private static void checkAdminClient(Config config, Set<String> given) {
     boolean isWanted =
         given.stream()
-            .anyMatch(
-                key ->
-                    key.startsWith(SinkSettings.ADMIN)
-                        && !key.startsWith(SinkSettings.ADMIN + SinkSettings.OVERRIDE));
+            .anyMatch(key ->
+                key.startsWith(SinkSettings.ADMIN)
+                    && !key.startsWith(SinkSettings.ADMIN + SinkSettings.OVERRIDE));
     if (isWanted && !given.contains(ADMIN_SERVERS)) {
       ConfigErrors.add(
           config, ADMIN_SERVERS, "must be set where another setting begins with admin.");

@@ -40,24 +40,20 @@ public final class TopicOverrides {
   /** Returns the complete settings of each topic that has overrides. */
   public static Map<String, Map<String, String>> byTopic(Map<String, String> given) {
     Map<String, Map<String, String>> topics = new TreeMap<>();
-    given.forEach(
-        (key, value) ->
-            setting(key)
-                .ifPresent(
-                    setting -> {
-                      String topic =
-                          key.substring(PREFIX.length(), key.length() - setting.length() - 1);
-                      topics.computeIfAbsent(topic, any -> common(given)).put(setting, value);
-                    }));
+    given.forEach((key, value) ->
+        setting(key)
+            .ifPresent(setting -> {
+              String topic = key.substring(PREFIX.length(), key.length() - setting.length() - 1);
+              topics.computeIfAbsent(topic, any -> common(given)).put(setting, value);
+            }));
     return topics;
   }
 
   /** Returns the setting that a key overrides. Topics and settings both contain dots. */
   private static Optional<String> setting(String key) {
     return SETTINGS.stream()
-        .filter(
-            setting ->
-                key.startsWith(PREFIX) && key.substring(PREFIX.length()).endsWith("." + setting))
+        .filter(setting ->
+            key.startsWith(PREFIX) && key.substring(PREFIX.length()).endsWith("." + setting))
         .max(Comparator.comparingInt(String::length));
   }
 }

@@ -144,12 +144,11 @@ public final class PartitionWriters implements AutoCloseable {
   /** Returns the stored offsets by partition, without partitions that have none. */
   public synchronized Map<TopicPartition, Long> stored() {
     Map<TopicPartition, Long> stored = new HashMap<>();
-    queues.forEach(
-        (partition, queue) -> {
-          if (queue.storedOffset() >= 0) {
-            stored.put(partition, queue.storedOffset());
-          }
-        });
+    queues.forEach((partition, queue) -> {
+      if (queue.storedOffset() >= 0) {
+        stored.put(partition, queue.storedOffset());
+      }
+    });
     return stored;
   }
 

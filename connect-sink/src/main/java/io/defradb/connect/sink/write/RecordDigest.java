@@ -82,11 +82,10 @@ final class RecordDigest {
       Map<String, Object> sorted = new TreeMap<>();
       map.forEach((key, item) -> sorted.put(String.valueOf(key), item));
       digest.update((byte) '{');
-      sorted.forEach(
-          (key, item) -> {
-            add(digest, key);
-            add(digest, item);
-          });
+      sorted.forEach((key, item) -> {
+        add(digest, key);
+        add(digest, item);
+      });
       digest.update((byte) '}');
     } else if (value instanceof List<?> list) {
       digest.update((byte) '[');

@@ -135,10 +135,9 @@ class FieldValuesTest {
   void givenAValueForAnEncryptedField_whenItIsRefused_thenItIsNotShown() {
     for (Map<String, String> settings :
         List.of(Map.of("defradb.encrypt", "true"), Map.of("defradb.encrypt.fields", "f"))) {
-      assertThatThrownBy(
-              () ->
-                  values(settings)
-                      .toJson("f", new RecordFields.Entry(null, "secret"), FieldKind.DATE_TIME))
+      assertThatThrownBy(() ->
+              values(settings)
+                  .toJson("f", new RecordFields.Entry(null, "secret"), FieldKind.DATE_TIME))
           .hasMessageContaining("Field: f, Kind: DateTime")
           .hasNoCause()
           .message()

@@ -520,15 +520,14 @@ class RecordMapperTest {
 
   @Test
   void givenAnUpdateOfAPartOfAField_whenMapped_thenTheRecordIsRefusedWithThePath() {
-    assertThatThrownBy(
-            () ->
-                map(
-                    Map.of("primary.key.mode", "record_value", "primary.key.fields", "id"),
-                    null,
-                    """
-                    {"operationType":"update","documentKey":{"_id":"a1"},
-                     "updateDescription":{"updatedFields":{"meta.town":"Bonn"}}}
-                    """))
+    assertThatThrownBy(() ->
+            map(
+                Map.of("primary.key.mode", "record_value", "primary.key.fields", "id"),
+                null,
+                """
+                {"operationType":"update","documentKey":{"_id":"a1"},
+                 "updateDescription":{"updatedFields":{"meta.town":"Bonn"}}}
+                """))
         .isInstanceOf(UnmappableRecordException.class)
         .hasMessageContaining("meta.town");
   }
@@ -684,15 +683,13 @@ class RecordMapperTest {
                 "tags", FieldKind.STRING_ARRAY,
                 "day", FieldKind.DATE_TIME,
                 "where", FieldKind.JSON));
-    assertThatThrownBy(
-            () ->
-                mapper(Map.of(), new FixedCollections(null))
-                    .map(record(Map.of("id", 7L), Map.of("a", 1L))))
+    assertThatThrownBy(() ->
+            mapper(Map.of(), new FixedCollections(null))
+                .map(record(Map.of("id", 7L), Map.of("a", 1L))))
         .isInstanceOf(UnmappableRecordException.class);
-    assertThatThrownBy(
-            () ->
-                mapper(Map.of("auto.create", "true"), new FixedCollections(null))
-                    .map(record(Map.of("id", 7L), Map.of("no name", 1L))))
+    assertThatThrownBy(() ->
+            mapper(Map.of("auto.create", "true"), new FixedCollections(null))
+                .map(record(Map.of("id", 7L), Map.of("no name", 1L))))
         .isInstanceOf(UnmappableRecordException.class)
         .hasMessageContaining("field.rename");
   }

@@ -54,11 +54,10 @@ class ReservedFieldNamesTest {
   void givenSuchAColumnThatIsNull_whenMapped_thenItDoesNotGetTheOthersValue() {
     Map<String, Object> value = new HashMap<>(Map.of("__deleted", "false"));
     value.put("deleted", null);
-    assertThatThrownBy(
-            () ->
-                RecordMapperTest.mapper(
-                        Map.of("auto.create", "true"), new RecordMapperTest.FixedCollections(null))
-                    .map(RecordMapperTest.record(Map.of("id", 7L), value)))
+    assertThatThrownBy(() ->
+            RecordMapperTest.mapper(
+                    Map.of("auto.create", "true"), new RecordMapperTest.FixedCollections(null))
+                .map(RecordMapperTest.record(Map.of("id", 7L), value)))
         .hasMessageContaining("field.rename");
   }
 
@@ -87,11 +86,10 @@ class ReservedFieldNamesTest {
   @Test
   void givenAColumnThatHasTheNameWithoutUnderscores_whenTheValuesDiffer_thenARenameIsRequested() {
     Map<String, Object> value = Map.of("deleted", 3L, "__deleted", "false");
-    assertThatThrownBy(
-            () ->
-                RecordMapperTest.mapper(
-                        Map.of("auto.create", "true"), new RecordMapperTest.FixedCollections(null))
-                    .map(RecordMapperTest.record(Map.of("id", 7L), value)))
+    assertThatThrownBy(() ->
+            RecordMapperTest.mapper(
+                    Map.of("auto.create", "true"), new RecordMapperTest.FixedCollections(null))
+                .map(RecordMapperTest.record(Map.of("id", 7L), value)))
         .isInstanceOf(UnmappableRecordException.class)
         .hasMessageContaining("field.rename")
         .hasMessageContaining("__deleted");

@@ -33,16 +33,14 @@ class PartitionWritersTest {
   @Test
   void givenABatchThatFindsNoMemory_whenTheTaskContinues_thenItFailsAndDoesNotWaitForever() {
     try (PartitionWriters writers =
-        writing(
-            () -> {
-              throw new OutOfMemoryError("no room for a batch");
-            })) {
+        writing(() -> {
+          throw new OutOfMemoryError("no room for a batch");
+        })) {
       await()
-          .untilAsserted(
-              () ->
-                  assertThatThrownBy(writers::requireHealthy)
-                      .isInstanceOf(ConnectException.class)
-                      .hasMessage("no room for a batch"));
+          .untilAsserted(() ->
+              assertThatThrownBy(writers::requireHealthy)
+                  .isInstanceOf(ConnectException.class)
+                  .hasMessage("no room for a batch"));
     }
   }
 
@@ -52,12 +50,11 @@ class PartitionWritersTest {
     var isSent = new CountDownLatch(1);
     var isTakenAway = new CountDownLatch(1);
     try (PartitionWriters writers =
-        writing(
-            () -> {
-              isSent.countDown();
-              isTakenAway.await();
-              return new IngestClient.Answer("f", 0, List.of());
-            })) {
+        writing(() -> {
+          isSent.countDown();
+          isTakenAway.await();
+          return new IngestClient.Answer("f", 0, List.of());
+        })) {
       isSent.await();
       writers.close(ORDERS);
       isTakenAway.countDown();
@@ -71,11 +68,10 @@ class PartitionWritersTest {
   void givenAFewLargeRecords_whenTheyWait_thenNoMoreAreWantedUntilSomeAreStored() {
     var isAnswering = new CountDownLatch(1);
     try (PartitionWriters writers =
-        writing(
-            () -> {
-              isAnswering.await();
-              return new IngestClient.Answer("f", 0, List.of());
-            })) {
+        writing(() -> {
+          isAnswering.await();
+          return new IngestClient.Answer("f", 0, List.of());
+        })) {
       assertThat(writers.isFull()).isFalse();
       String great = "x".repeat(8 * 1024 * 1024);
       for (int offset = 1; offset <= 4; offset++) {
@@ -94,11 +90,10 @@ class PartitionWritersTest {
     var idle = new TopicPartition("orders", 1);
     var isOpen = new CountDownLatch(1);
     try (PartitionWriters writers =
-        writing(
-            () -> {
-              isOpen.await();
-              throw new NodeChangedException("an older copy was put back");
-            })) {
+        writing(() -> {
+          isOpen.await();
+          throw new NodeChangedException("an older copy was put back");
+        })) {
       writers.open(idle, KnownPosition.stored(TopicIdentity.UNKNOWN, "f", 41, ""));
       isOpen.countDown();
       await()

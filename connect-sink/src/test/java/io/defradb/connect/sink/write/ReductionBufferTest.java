@@ -56,11 +56,10 @@ class ReductionBufferTest {
 
   private static List<String> documents(List<PendingRecord> records) {
     return records.stream()
-        .map(
-            pendingRecord ->
-                pendingRecord.operation() == null
-                    ? "-"
-                    : pendingRecord.operation().document().toString().replace('"', '\''))
+        .map(pendingRecord ->
+            pendingRecord.operation() == null
+                ? "-"
+                : pendingRecord.operation().document().toString().replace('"', '\''))
         .toList();
   }
 

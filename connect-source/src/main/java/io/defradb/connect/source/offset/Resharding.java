@@ -111,10 +111,9 @@ public final class Resharding {
    */
   private boolean isPartOfCollection(SourcePartition sourcePartition) {
     return stored.keySet().stream()
-        .anyMatch(
-            other ->
-                other.shards() == sourcePartition.shards()
-                    && other.collection().equals(sourcePartition.collection()));
+        .anyMatch(other ->
+            other.shards() == sourcePartition.shards()
+                && other.collection().equals(sourcePartition.collection()));
   }
 
   private boolean supersedes(SourcePartition sourcePartition, SourcePartition former) {

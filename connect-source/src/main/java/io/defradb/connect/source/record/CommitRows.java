@@ -110,11 +110,10 @@ final class CommitRows {
 
   private static List<Struct> successors(DocumentChange change) {
     return change.successors().stream()
-        .map(
-            next ->
-                new Struct(SUCCESSOR)
-                    .put("block", block(next))
-                    .put("signature", array(next.signature())))
+        .map(next ->
+            new Struct(SUCCESSOR)
+                .put("block", block(next))
+                .put("signature", array(next.signature())))
         .toList();
   }
 

@@ -61,10 +61,8 @@ record EventImages(
             .formatted(entry.docId(), entry.collection(), entry.cid(), mismatches);
     boolean isInKey =
         types.keyFields().stream()
-            .anyMatch(
-                key ->
-                    mismatches.containsKey("before." + key)
-                        || mismatches.containsKey("after." + key));
+            .anyMatch(key ->
+                mismatches.containsKey("before." + key) || mismatches.containsKey("after." + key));
     if (isInKey || !typing.omitsInvalidValues()) {
       throw new ConnectException(
           problem

@@ -47,12 +47,10 @@ public record EventSchemas(
     FieldMasks masks = eventFormat.masks();
     collection
         .fields()
-        .forEach(
-            (field, kind) ->
-                row.field(
-                    field,
-                    field(
-                        collection.mask(field, masks) == null ? kind : masked(kind), eventFormat)));
+        .forEach((field, kind) ->
+            row.field(
+                field,
+                field(collection.mask(field, masks) == null ? kind : masked(kind), eventFormat)));
     Schema rowSchema = row.build();
     List<String> keyFields = eventFormat.keys().of(collection.name());
     SchemaBuilder key = keyBuilder(name);
@@ -85,11 +83,9 @@ public record EventSchemas(
     Map<String, Column> columns = new HashMap<>();
     collection
         .fields()
-        .forEach(
-            (field, kind) ->
-                columns.put(
-                    field,
-                    new Column(rowSchema.field(field), kind, collection.mask(field, masks))));
+        .forEach((field, kind) ->
+            columns.put(
+                field, new Column(rowSchema.field(field), kind, collection.mask(field, masks))));
     return new EventSchemas(
         topic,
         keyFields.isEmpty() ? docIdKey(name) : key.build(),

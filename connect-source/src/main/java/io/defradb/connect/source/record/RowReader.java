@@ -190,13 +190,12 @@ public final class RowReader implements ImageReader<Struct> {
     Struct other = new Struct(types.row());
     types
         .columns()
-        .forEach(
-            (name, column) -> {
-              var field = row.schema().field(name);
-              if (field != null && field.schema().equals(column.field().schema())) {
-                other.put(column.field(), row.get(field));
-              }
-            });
+        .forEach((name, column) -> {
+          var field = row.schema().field(name);
+          if (field != null && field.schema().equals(column.field().schema())) {
+            other.put(column.field(), row.get(field));
+          }
+        });
     return other;
   }
 }

@@ -93,14 +93,13 @@ public final class SchemaChangeEvents {
     version
         .only(settings.filter())
         .fields()
-        .forEach(
-            (name, kind) ->
-                columns.add(
-                    new Struct(COLUMN)
-                        .put("name", name)
-                        .put("typeName", kind.name())
-                        .put("position", columns.size() + 1)
-                        .put("optional", true)));
+        .forEach((name, kind) ->
+            columns.add(
+                new Struct(COLUMN)
+                    .put("name", name)
+                    .put("typeName", kind.name())
+                    .put("position", columns.size() + 1)
+                    .put("optional", true)));
     Struct change =
         new Struct(CHANGE)
             .put("type", type(entry, version))

@@ -23,18 +23,17 @@ final class StringEncodings {
     StringJoiner list = new StringJoiner(",").setEmptyValue("none");
     collection
         .fields()
-        .forEach(
-            (field, kind) -> {
-              FieldMask mask = collection.mask(field, format.masks());
-              if (mask != null) {
-                list.add(field + "=" + name(mask));
-              } else if (kind == FieldKind.BLOB && format.binary() == EventFormat.Binary.BASE64) {
-                list.add(field + "=base64");
-              } else if (kind == FieldKind.BLOB
-                  && format.binary() == EventFormat.Binary.BASE64_URL_SAFE) {
-                list.add(field + "=base64-url-safe");
-              }
-            });
+        .forEach((field, kind) -> {
+          FieldMask mask = collection.mask(field, format.masks());
+          if (mask != null) {
+            list.add(field + "=" + name(mask));
+          } else if (kind == FieldKind.BLOB && format.binary() == EventFormat.Binary.BASE64) {
+            list.add(field + "=base64");
+          } else if (kind == FieldKind.BLOB
+              && format.binary() == EventFormat.Binary.BASE64_URL_SAFE) {
+            list.add(field + "=base64-url-safe");
+          }
+        });
     return list.toString();
   }
 

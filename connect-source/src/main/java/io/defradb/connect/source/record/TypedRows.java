@@ -32,20 +32,19 @@ final class TypedRows {
   static TypedRows of(EventSchemas plain, Map<String, LogicalType> types, LogicalTyping typing) {
     Map<String, Column> columns = new HashMap<>();
     Map<String, Schema> fields = new HashMap<>();
-    types.forEach(
-        (name, type) -> {
-          EventSchemas.Column column = plain.columns().get(name);
-          if (column == null || column.mask() != null || !type.suits(column.kind())) {
-            return;
-          }
-          boolean isList = column.kind().element() != null;
-          boolean isOptional = !isList || column.kind().hasNillableElements();
-          var logical = LogicalSchema.of(type, typing.usesConnectTimeTypes(), isList, isOptional);
-          columns.put(name, new Column(type, logical));
-          fields.put(
-              name,
-              isList ? SchemaBuilder.array(logical.schema()).optional().build() : logical.schema());
-        });
+    types.forEach((name, type) -> {
+      EventSchemas.Column column = plain.columns().get(name);
+      if (column == null || column.mask() != null || !type.suits(column.kind())) {
+        return;
+      }
+      boolean isList = column.kind().element() != null;
+      boolean isOptional = !isList || column.kind().hasNillableElements();
+      var logical = LogicalSchema.of(type, typing.usesConnectTimeTypes(), isList, isOptional);
+      columns.put(name, new Column(type, logical));
+      fields.put(
+          name,
+          isList ? SchemaBuilder.array(logical.schema()).optional().build() : logical.schema());
+    });
     return new TypedRows(plain.with(fields), columns);
   }
 

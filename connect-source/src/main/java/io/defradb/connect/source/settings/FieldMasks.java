@@ -56,18 +56,16 @@ public record FieldMasks(List<Rule> rules) {
   static FieldMasks parse(Map<String, ?> given, BiConsumer<String, String> errors) {
     List<Rule> rules = new ArrayList<>();
     new TreeMap<>(given)
-        .forEach(
-            (key, value) -> {
-              if (isMask(key)) {
-                try {
-                  rules.add(
-                      new Rule(
-                          key, mask(key, Objects.toString(given.get(SALT), "")), fields(value)));
-                } catch (IllegalArgumentException e) {
-                  errors.accept(key, String.valueOf(e.getMessage()));
-                }
-              }
-            });
+        .forEach((key, value) -> {
+          if (isMask(key)) {
+            try {
+              rules.add(
+                  new Rule(key, mask(key, Objects.toString(given.get(SALT), "")), fields(value)));
+            } catch (IllegalArgumentException e) {
+              errors.accept(key, String.valueOf(e.getMessage()));
+            }
+          }
+        });
     return new FieldMasks(List.copyOf(rules));
   }
 
@@ -114,10 +112,9 @@ public record FieldMasks(List<Rule> rules) {
   /** Returns the settings that may name a field of a collection. */
   List<Rule> of(String collection) {
     return rules.stream()
-        .filter(
-            rule ->
-                rule.fields.stream()
-                    .anyMatch(field -> !field.contains(".") || field.startsWith(collection + ".")))
+        .filter(rule ->
+            rule.fields.stream()
+                .anyMatch(field -> !field.contains(".") || field.startsWith(collection + ".")))
         .toList();
   }
 }

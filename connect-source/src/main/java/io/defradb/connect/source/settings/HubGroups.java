@@ -83,12 +83,11 @@ public final class HubGroups {
                 .map(HubGroups::urlKey))
         .map(key -> own.getOrDefault(key, ""))
         .filter(url -> !url.isBlank())
-        .map(
-            url -> {
-              Map<String, String> other = new HashMap<>(own);
-              other.put(NodeSetting.URL.key(), url);
-              return NodeConfigKeys.access(new AbstractConfig(SourceConfigDef.DEF, other, false));
-            })
+        .map(url -> {
+          Map<String, String> other = new HashMap<>(own);
+          other.put(NodeSetting.URL.key(), url);
+          return NodeConfigKeys.access(new AbstractConfig(SourceConfigDef.DEF, other, false));
+        })
         .toList();
   }
 

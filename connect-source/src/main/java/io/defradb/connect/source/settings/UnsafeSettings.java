@@ -46,15 +46,14 @@ public final class UnsafeSettings {
             .anyMatch(it -> SourceSettings.of(it).node().hasHubs());
     if (hasHubs || !settings.heartbeat().isZero()) {
       findHeartbeatFault(settings)
-          .ifPresent(
-              fault ->
-                  ConfigErrors.add(
-                      config,
-                      "transforms",
-                      (hasHubs
-                              ? "must pass the heartbeats of a switch of hubs: "
-                              : "must pass heartbeats: ")
-                          + fault));
+          .ifPresent(fault ->
+              ConfigErrors.add(
+                  config,
+                  "transforms",
+                  (hasHubs
+                          ? "must pass the heartbeats of a switch of hubs: "
+                          : "must pass heartbeats: ")
+                      + fault));
     }
   }
 
@@ -62,10 +61,9 @@ public final class UnsafeSettings {
   public static Optional<String> findHeartbeatFault(SourceSettings settings) {
     return Optional.of(settings.omissions().heartbeatRejection())
         .filter(transform -> !transform.isEmpty())
-        .map(
-            transform ->
-                "%s needs a field that heartbeats lack. Give it a negated predicate TopicNameMatches for %s"
-                    .formatted(transform, settings.topics().heartbeatTopic()));
+        .map(transform ->
+            "%s needs a field that heartbeats lack. Give it a negated predicate TopicNameMatches for %s"
+                .formatted(transform, settings.topics().heartbeatTopic()));
   }
 
   /** Throws ConnectException for the first unsafe setting of a task. */
@@ -182,16 +180,15 @@ public final class UnsafeSettings {
     }
     settings
         .otherTopics()
-        .forEach(
-            (key, topic) -> {
-              String collection = collectionsByTopic.get(TopicNames.collisionKey(topic));
-              if (collection != null) {
-                errors.accept(
-                    key,
-                    "names the topic %s, which collides with that of the collection %s: choose another name"
-                        .formatted(topic, collection));
-              }
-            });
+        .forEach((key, topic) -> {
+          String collection = collectionsByTopic.get(TopicNames.collisionKey(topic));
+          if (collection != null) {
+            errors.accept(
+                key,
+                "names the topic %s, which collides with that of the collection %s: choose another name"
+                    .formatted(topic, collection));
+          }
+        });
   }
 
   private String setting(String key) {

@@ -113,9 +113,8 @@ public final class ShardStream implements AutoCloseable {
     ChangePage<Struct> page = held == null ? reader.take() : held;
     held = page;
     if (!losses.isEmpty()) {
-      offsets.replaceAll(
-          (partition, at) ->
-              at.with(losses.applyTo(settings.topic(partition.collection()), at.lineage())));
+      offsets.replaceAll((partition, at) ->
+          at.with(losses.applyTo(settings.topic(partition.collection()), at.lineage())));
     }
     Map<SourcePartition, SourceOffset.Streaming> reached = Map.copyOf(offsets);
     try {
@@ -195,13 +194,12 @@ public final class ShardStream implements AutoCloseable {
       for (Change<Struct> entry : entries) {
         byCollection.computeIfAbsent(entry.collection(), key -> new ArrayList<>()).add(entry);
       }
-      byCollection.forEach(
-          (collection, own) -> {
-            @Nullable SourcePartition sourcePartition = sourcePartitions.get(collection);
-            if (sourcePartition != null) {
-              mapPartition(sourcePartition, feedId, own, records);
-            }
-          });
+      byCollection.forEach((collection, own) -> {
+        @Nullable SourcePartition sourcePartition = sourcePartitions.get(collection);
+        if (sourcePartition != null) {
+          mapPartition(sourcePartition, feedId, own, records);
+        }
+      });
     }
     if (records.size() > before) {
       Change<Struct> last = entries.get(entries.size() - 1);

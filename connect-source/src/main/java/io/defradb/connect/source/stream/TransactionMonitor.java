@@ -91,10 +91,9 @@ final class TransactionMonitor {
       return;
     }
     List<Struct> collections = new ArrayList<>();
-    counts.forEach(
-        (name, count) ->
-            collections.add(
-                new Struct(COUNT).put("data_collection", name).put("event_count", (long) count)));
+    counts.forEach((name, count) ->
+        collections.add(
+            new Struct(COUNT).put("data_collection", name).put("event_count", (long) count)));
     Struct value =
         new Struct(VALUE).put("event_count", (long) total).put("data_collections", collections);
     SourceRecord last = records.get(records.size() - 1);

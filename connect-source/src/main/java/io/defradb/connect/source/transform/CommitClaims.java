@@ -30,10 +30,9 @@ final class CommitClaims {
 
   private static List<CommitClaim.Field> fields(RecordValueAccessor commit) {
     return commit.parts("fields").stream()
-        .map(
-            field ->
-                new CommitClaim.Field(
-                    field.text("name"), field.text("cid"), block(field), bytes(field, "signature")))
+        .map(field ->
+            new CommitClaim.Field(
+                field.text("name"), field.text("cid"), block(field), bytes(field, "signature")))
         .toList();
   }
 

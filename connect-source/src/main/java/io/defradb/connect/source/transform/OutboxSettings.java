@@ -143,12 +143,11 @@ record OutboxSettings(
     Map<String, Object> translated = new HashMap<>();
     given.forEach(
         (key, value) -> translated.put(key.replaceFirst("^table\\.", "collection."), value));
-    given.forEach(
-        (key, value) -> {
-          if (DEF.names().contains(key)) {
-            translated.put(key, value);
-          }
-        });
+    given.forEach((key, value) -> {
+      if (DEF.names().contains(key)) {
+        translated.put(key, value);
+      }
+    });
     var config = new AbstractConfig(DEF, translated, false);
     boolean isTopicChecked = config.getBoolean(DocumentTopics.CHECK);
     if (isTopicChecked) {

@@ -171,11 +171,10 @@ class SignalReaderTest {
       server.invoke(name, "signal", new Object[] {"1", "execute-snapshot", null}, types);
       List<Signal> received = new ArrayList<>();
       await()
-          .until(
-              () -> {
-                received.addAll(reader.take());
-                return !received.isEmpty();
-              });
+          .until(() -> {
+            received.addAll(reader.take());
+            return !received.isEmpty();
+          });
       assertThat(received)
           .containsExactly(new Signal("1", Signal.Type.EXECUTE_SNAPSHOT, List.of(), ""));
     }

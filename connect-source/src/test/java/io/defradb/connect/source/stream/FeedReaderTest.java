@@ -125,9 +125,8 @@ class FeedReaderTest {
         FeedReader reader = reader(metrics)) {
       await()
           .atMost(PATIENCE)
-          .until(
-              () ->
-                  reader.take() != null && lastQuery.contains("&sinceTime=2026-01-02T03:04:05Z&"));
+          .until(() ->
+              reader.take() != null && lastQuery.contains("&sinceTime=2026-01-02T03:04:05Z&"));
     }
   }
 
@@ -182,11 +181,10 @@ class FeedReaderTest {
         FeedReader reader = reader(metrics)) {
       await()
           .atMost(PATIENCE)
-          .untilAsserted(
-              () ->
-                  assertThatThrownBy(reader::take)
-                      .isInstanceOf(ConnectException.class)
-                      .hasCauseInstanceOf(AssertionError.class));
+          .untilAsserted(() ->
+              assertThatThrownBy(reader::take)
+                  .isInstanceOf(ConnectException.class)
+                  .hasCauseInstanceOf(AssertionError.class));
     }
   }
 

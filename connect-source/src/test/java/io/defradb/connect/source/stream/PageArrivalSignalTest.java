@@ -25,10 +25,9 @@ class PageArrivalSignalTest {
   void givenAWait_whenSomethingArrives_thenItEndsAtOnce() throws Exception {
     long seen = pageArrivalSignal.count();
     CompletableFuture<Void> waiter =
-        CompletableFuture.runAsync(
-            () ->
-                assertThatCode(() -> pageArrivalSignal.awaitAfter(seen, LONG))
-                    .doesNotThrowAnyException());
+        CompletableFuture.runAsync(() ->
+            assertThatCode(() -> pageArrivalSignal.awaitAfter(seen, LONG))
+                .doesNotThrowAnyException());
     pageArrivalSignal.add();
     waiter.get(60, TimeUnit.SECONDS);
   }

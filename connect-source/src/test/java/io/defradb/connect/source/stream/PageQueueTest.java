@@ -25,17 +25,16 @@ class PageQueueTest {
     List<Change<Struct>> changes = Collections.nCopies(entries, null);
     var page = new ChangePage<>("feed", changes, 1, "", 1, bytes);
     reader =
-        new Thread(
-            () -> {
-              try {
-                while (true) {
-                  queue.put(page);
-                  added.incrementAndGet();
-                }
-              } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-              }
-            });
+        new Thread(() -> {
+          try {
+            while (true) {
+              queue.put(page);
+              added.incrementAndGet();
+            }
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+          }
+        });
     reader.start();
     awaitFull();
   }

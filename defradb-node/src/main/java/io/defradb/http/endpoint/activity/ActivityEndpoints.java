@@ -132,12 +132,11 @@ public record ActivityEndpoints(TransactionSessions transactions, RunningRequest
   /** Responds with success only when the cancellation has taken effect. */
   private static Response await(CompletableFuture<Boolean> end, String subject) {
     return new Response.Async(
-        end.thenApply(
-                wasCancelled ->
-                    wasCancelled
-                        ? Response.empty()
-                        : Response.error(
-                            409, "the " + subject + " has ended by itself, and was not cancelled"))
+        end.thenApply(wasCancelled ->
+                wasCancelled
+                    ? Response.empty()
+                    : Response.error(
+                        409, "the " + subject + " has ended by itself, and was not cancelled"))
             .completeOnTimeout(
                 Response.error(
                     409,

@@ -60,10 +60,9 @@ record FilterParameter(JsonFilters filterCompiler, JsonNode filters) implements 
     CollectionVersion collection =
         catalog
             .activeByName(name)
-            .orElseThrow(
-                () ->
-                    new DefraException(
-                        ErrorCode.INVALID_ARGUMENT, "collection not found", "Name", name));
+            .orElseThrow(() ->
+                new DefraException(
+                    ErrorCode.INVALID_ARGUMENT, "collection not found", "Name", name));
     return filterCompiler.compile(collection, filter, catalog);
   }
 }

@@ -128,32 +128,31 @@ final class PutConsumerEndpoint implements Endpoint {
     List<Publication> publications = new ArrayList<>();
     delivery
         .map("collections", range -> new JsonMembers(range.get("publication")))
-        .forEach(
-            (collection, given) -> {
-              if (!given.isSet("topic")) {
-                return;
-              }
-              List<Long> positions = new ArrayList<>();
-              given.get("erasedThrough").forEach(position -> positions.add(position.asLong()));
-              if (positions.size() != report.shardCount()
-                  || Collections.min(positions) < Publication.UNPUBLISHED) {
-                throw new DefraException(
-                    ErrorCode.INVALID_ARGUMENT,
-                    "erasedThrough must have a position, or -1, for each shard");
-              }
-              publications.add(
-                  new Publication(
-                      collection,
-                      report.connector(),
-                      given.text("topic"),
-                      given.text("obstacle"),
-                      given.text("derivedFeeds"),
-                      positions,
-                      seq,
-                      false,
-                      given.text("addressing"),
-                      given.get("evicted").asBoolean()));
-            });
+        .forEach((collection, given) -> {
+          if (!given.isSet("topic")) {
+            return;
+          }
+          List<Long> positions = new ArrayList<>();
+          given.get("erasedThrough").forEach(position -> positions.add(position.asLong()));
+          if (positions.size() != report.shardCount()
+              || Collections.min(positions) < Publication.UNPUBLISHED) {
+            throw new DefraException(
+                ErrorCode.INVALID_ARGUMENT,
+                "erasedThrough must have a position, or -1, for each shard");
+          }
+          publications.add(
+              new Publication(
+                  collection,
+                  report.connector(),
+                  given.text("topic"),
+                  given.text("obstacle"),
+                  given.text("derivedFeeds"),
+                  positions,
+                  seq,
+                  false,
+                  given.text("addressing"),
+                  given.get("evicted").asBoolean()));
+        });
     return publications;
   }
 

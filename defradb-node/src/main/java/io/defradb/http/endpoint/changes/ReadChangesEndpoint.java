@@ -139,16 +139,15 @@ final class ReadChangesEndpoint implements Endpoint {
       FeedQuery query = query(parameters, fold(parameters, mode) == Fold.DOCUMENT);
       FeedReader reader = feed.open(place.feedId, place.start, query, call.principal());
       StreamSource stream =
-          call.documentStream(
-              () ->
-                  switch (mode) {
-                    case NORMAL -> new PageStream(feed, reader, limit, 0, clock);
-                    case LONGPOLL -> new PageStream(feed, reader, limit, timeoutMillis, clock);
-                    case CONTINUOUS ->
-                        new LiveStream(feed, reader, Framing.LINES, heartbeatMillis, clock);
-                    case EVENTSOURCE ->
-                        new LiveStream(feed, reader, Framing.EVENTS, heartbeatMillis, clock);
-                  });
+          call.documentStream(() ->
+              switch (mode) {
+                case NORMAL -> new PageStream(feed, reader, limit, 0, clock);
+                case LONGPOLL -> new PageStream(feed, reader, limit, timeoutMillis, clock);
+                case CONTINUOUS ->
+                    new LiveStream(feed, reader, Framing.LINES, heartbeatMillis, clock);
+                case EVENTSOURCE ->
+                    new LiveStream(feed, reader, Framing.EVENTS, heartbeatMillis, clock);
+              });
       return switch (mode) {
         case NORMAL, LONGPOLL -> Response.stream(Operation.JSON, stream);
         case CONTINUOUS -> Response.stream(LINES, stream);

@@ -65,12 +65,10 @@ final class DeleteCollectionsEndpoint implements Endpoint {
           if (replication == null) {
             return Response.empty();
           }
-          transaction.afterCommit(
-              () -> {
-                warnings.forEach(
-                    warning -> LOG.warn("Dropped a replicated collection: {}", warning));
-                replication.forget(removed);
-              });
+          transaction.afterCommit(() -> {
+            warnings.forEach(warning -> LOG.warn("Dropped a replicated collection: {}", warning));
+            replication.forget(removed);
+          });
           return warnings.isEmpty() ? Response.empty() : response(warnings);
         });
   }

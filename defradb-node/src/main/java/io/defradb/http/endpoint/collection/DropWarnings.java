@@ -59,13 +59,12 @@ record DropWarnings(Transaction transaction, List<String> names) {
     return names.stream()
         .map(String::strip)
         .distinct()
-        .filter(
-            name ->
-                transaction
-                    .catalog()
-                    .activeByName(name)
-                    .filter(collection -> ids.contains(collection.collectionId()))
-                    .isPresent())
+        .filter(name ->
+            transaction
+                .catalog()
+                .activeByName(name)
+                .filter(collection -> ids.contains(collection.collectionId()))
+                .isPresent())
         .collect(Collectors.joining(", "));
   }
 }

@@ -70,14 +70,8 @@ final class ErasureJson {
       json.endArray().name("consumers").beginArray();
       status
           .consumers()
-          .forEach(
-              (name, hasRead) ->
-                  json.beginObject()
-                      .name("name")
-                      .string(name)
-                      .name("read")
-                      .bool(hasRead)
-                      .endObject());
+          .forEach((name, hasRead) ->
+              json.beginObject().name("name").string(name).name("read").bool(hasRead).endObject());
       json.endArray();
       topics(json, status.topics());
     }

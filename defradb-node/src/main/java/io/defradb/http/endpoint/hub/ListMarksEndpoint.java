@@ -42,15 +42,14 @@ record ListMarksEndpoint(FeedMarks marks) implements Endpoint {
     json.name("marks").beginObject();
     marks
         .list(call.pathParameter("otherFeedId"), call.principal())
-        .forEach(
-            (scope, history) -> {
-              json.name(scope).beginArray();
-              for (MarkHistory.Mark mark : history.marks()) {
-                json.beginObject().name("seq").number(mark.seq());
-                json.name("otherSeq").number(mark.otherSeq()).endObject();
-              }
-              json.endArray();
-            });
+        .forEach((scope, history) -> {
+          json.name(scope).beginArray();
+          for (MarkHistory.Mark mark : history.marks()) {
+            json.beginObject().name("seq").number(mark.seq());
+            json.name("otherSeq").number(mark.otherSeq()).endObject();
+          }
+          json.endArray();
+        });
     return Response.json(json.endObject().endObject());
   }
 }

@@ -52,10 +52,9 @@ record ReplicasEndpoint(Database database, @Nullable Replication replication) im
         replicator.collectionIds().stream()
             .flatMap(id -> transaction.catalog().activeById(id).stream())
             .map(CollectionVersion::name)
-            .filter(
-                name ->
-                    Sharing.UNFILTERED.equals(
-                        replicator.filters().getOrDefault(name, Sharing.UNFILTERED)))
+            .filter(name ->
+                Sharing.UNFILTERED.equals(
+                    replicator.filters().getOrDefault(name, Sharing.UNFILTERED)))
             .forEach(json::string);
         json.endArray();
       }

@@ -50,12 +50,11 @@ final class ListAllIndexesEndpoint implements Endpoint {
             }
           }
           var json = new JsonWriter().beginObject();
-          byName.forEach(
-              (name, version) -> {
-                json.name(name).beginArray();
-                version.indexes().forEach(index -> CollectionJson.write(json, index));
-                json.endArray();
-              });
+          byName.forEach((name, version) -> {
+            json.name(name).beginArray();
+            version.indexes().forEach(index -> CollectionJson.write(json, index));
+            json.endArray();
+          });
           return Response.json(json.endObject());
         });
   }

@@ -174,9 +174,8 @@ public final class MqttEndpoints {
     long after = number(call, "after", 0);
     var json = new JsonWriter().beginArray();
     node.mqtt()
-        .ifPresent(
-            intake ->
-                intake.rejections(after, PAGE_MAX).forEach(it -> write(json.beginObject(), it)));
+        .ifPresent(intake ->
+            intake.rejections(after, PAGE_MAX).forEach(it -> write(json.beginObject(), it)));
     if (after == 0) {
       writeSamples(json, any -> true);
     }
@@ -190,9 +189,8 @@ public final class MqttEndpoints {
             true,
             transaction ->
                 transaction.catalog().active().stream()
-                    .filter(
-                        type ->
-                            type.policy() == null && call.principal().rights().mayRead(type.name()))
+                    .filter(type ->
+                        type.policy() == null && call.principal().rights().mayRead(type.name()))
                     .map(CollectionVersion::name)
                     .collect(Collectors.toSet()));
     return writeSamples(new JsonWriter().beginArray(), readable::contains).endArray();
@@ -200,11 +198,10 @@ public final class MqttEndpoints {
 
   private JsonWriter writeSamples(JsonWriter json, Predicate<String> isShown) {
     node.mqttSamples()
-        .forEach(
-            (member, samples) ->
-                samples.stream()
-                    .filter(it -> isShown.test(it.collection()))
-                    .forEach(it -> write(json.beginObject().name("member").string(member), it)));
+        .forEach((member, samples) ->
+            samples.stream()
+                .filter(it -> isShown.test(it.collection()))
+                .forEach(it -> write(json.beginObject().name("member").string(member), it)));
     return json;
   }
 

@@ -23,13 +23,16 @@ record ApiDescriptionEndpoint(List<Operation> described) implements Endpoint {
       "{\"type\":\"object\",\"properties\":{\"error\":{\"type\":\"string\"}}}";
   private static final String LOGIN =
       """
-      {"login":{"type":"http","scheme":"bearer","description":"An API key or a token"}}""";
+      {"login":{"type":"http","scheme":"bearer","description":"An API key or a token"}}\
+      """;
   private static final String TEXT_OR_BYTES =
       """
-      {"text/plain":{"schema":{"type":"string"}},"application/octet-stream":{"schema":{"type":"string","format":"binary"}}}""";
+      {"text/plain":{"schema":{"type":"string"}},"application/octet-stream":{"schema":{"type":"string","format":"binary"}}}\
+      """;
   private static final String TRANSACTION =
       """
-      {"name":"x-defradb-tx","in":"header","description":"The ID of an open transaction","schema":{"type":"string"}}""";
+      {"name":"x-defradb-tx","in":"header","description":"The ID of an open transaction","schema":{"type":"string"}}\
+      """;
 
   /** The operations with these tags can run in a transaction of the caller. */
   private static final Set<String> TRANSACTIONAL =
@@ -80,11 +83,10 @@ record ApiDescriptionEndpoint(List<Operation> described) implements Endpoint {
 
   private static void writePath(JsonWriter json, String path, Map<String, Operation> operations) {
     json.name(path).beginObject();
-    operations.forEach(
-        (method, operation) -> {
-          json.name(method);
-          write(json, operation);
-        });
+    operations.forEach((method, operation) -> {
+      json.name(method);
+      write(json, operation);
+    });
     json.endObject();
   }
 

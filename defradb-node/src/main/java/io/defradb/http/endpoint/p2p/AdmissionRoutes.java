@@ -70,13 +70,12 @@ final class AdmissionRoutes {
     json.name("peers").beginArray();
     peers
         .all()
-        .forEach(
-            (peer, collections) -> {
-              PeerJson.write(
-                  json.beginObject().name("peer").string(peer).name("collections"),
-                  collections.stream().sorted().toList());
-              json.endObject();
-            });
+        .forEach((peer, collections) -> {
+          PeerJson.write(
+              json.beginObject().name("peer").string(peer).name("collections"),
+              collections.stream().sorted().toList());
+          json.endObject();
+        });
     return Response.json(json.endArray().endObject());
   }
 }

@@ -126,11 +126,10 @@ final class ReplicatorRoutes {
       json.name("Filter").beginObject();
       replicator
           .filters()
-          .forEach(
-              (collection, filter) -> {
-                byte[] encoded = filter.getBytes(StandardCharsets.UTF_8);
-                json.name(collection).raw(encoded, 0, encoded.length);
-              });
+          .forEach((collection, filter) -> {
+            byte[] encoded = filter.getBytes(StandardCharsets.UTF_8);
+            json.name(collection).raw(encoded, 0, encoded.length);
+          });
       json.endObject();
     }
     json.name("Status").number(replicator.isActive() ? 0 : 1);

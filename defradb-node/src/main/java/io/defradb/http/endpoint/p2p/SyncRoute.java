@@ -64,9 +64,8 @@ final class SyncRoute {
       return Response.error(500, failure.getMessage());
     }
     return new Response.Async(
-        fetched.handle(
-            (done, failure) ->
-                failure == null ? Response.empty() : Response.error(500, text(failure))));
+        fetched.handle((done, failure) ->
+            failure == null ? Response.empty() : Response.error(500, text(failure))));
   }
 
   private static Response syncMatching(
@@ -78,10 +77,9 @@ final class SyncRoute {
         replication
             .syncMatching(body.text("collectionName"), FilterText.toJson(body.get("filter")))
             .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-            .thenApply(
-                count ->
-                    Response.json(
-                        new JsonWriter().beginObject().name("count").number(count).endObject()))
+            .thenApply(count ->
+                Response.json(
+                    new JsonWriter().beginObject().name("count").number(count).endObject()))
             .exceptionally(failure -> Response.error(500, text(failure))));
   }
 

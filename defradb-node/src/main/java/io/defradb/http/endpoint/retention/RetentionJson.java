@@ -50,9 +50,8 @@ final class RetentionJson {
     json.name("waiting").beginArray();
     status
         .waiting()
-        .forEach(
-            (reason, amount) ->
-                amount(json.beginObject().name("reason").string(reason), amount).endObject());
+        .forEach((reason, amount) ->
+            amount(json.beginObject().name("reason").string(reason), amount).endObject());
     json.endArray().name("complete").bool(status.isComplete()).name("problems").beginArray();
     status.problems().forEach(json::string);
     return json.endArray().endObject();

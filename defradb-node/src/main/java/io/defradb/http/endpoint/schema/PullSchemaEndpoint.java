@@ -55,7 +55,8 @@ record PullSchemaEndpoint(SchemaImport schemaImport, @Nullable Replication repli
              "Collections":{"type":"array","items":{"type":"object","properties":{
              "Name":{"type":"string"},"CollectionID":{"type":"string"},"VersionID":{"type":"string"},
              "Outcome":{"type":"string","enum":["added","extended","unchanged","replaced"]},
-             "MovedDocuments":{"type":"integer"}}}}}}""");
+             "MovedDocuments":{"type":"integer"}}}}}}\
+            """);
   }
 
   @Override
@@ -94,12 +95,11 @@ record PullSchemaEndpoint(SchemaImport schemaImport, @Nullable Replication repli
     List<String> omitted = new ArrayList<>(result.omitted());
     result
         .keptDefaults()
-        .forEach(
-            field ->
-                omitted.add(
-                    "the default of "
-                        + field
-                        + ", because this node has its own: change it with `schema apply`"));
+        .forEach(field ->
+            omitted.add(
+                "the default of "
+                    + field
+                    + ", because this node has its own: change it with `schema apply`"));
     for (SchemaImport.Change change : result.collections()) {
       json.beginObject().name("Name").string(change.name());
       json.name("CollectionID").string(change.collectionId());

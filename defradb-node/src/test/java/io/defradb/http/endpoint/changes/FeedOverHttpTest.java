@@ -263,11 +263,10 @@ class FeedOverHttpTest {
     DocId bob = createUser("Bob");
     await() // nothing signals that the node has received the request
         .pollInterval(Duration.ofMillis(10))
-        .until(
-            () -> {
-              node.update("User", bob, Map.of("name", new Value.Text("Bob " + node.newestSeq())));
-              return waiting.isDone();
-            });
+        .until(() -> {
+          node.update("User", bob, Map.of("name", new Value.Text("Bob " + node.newestSeq())));
+          return waiting.isDone();
+        });
     assertThat(json(waiting.join().body()).get("results")).isNotEmpty();
     JsonNode empty = get("/changes?feed=longpoll&timeout=50&since=" + node.newestSeq());
     assertThat(empty.get("results")).isEmpty();

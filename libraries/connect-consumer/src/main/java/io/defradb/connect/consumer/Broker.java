@@ -106,12 +106,11 @@ public class Broker implements AutoCloseable {
   public Map<Integer, Long> committed(String group, String topic) {
     Map<Integer, Long> offsets = new HashMap<>();
     get(admin().listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata())
-        .forEach(
-            (partition, found) -> {
-              if (found != null && partition.topic().equals(topic)) {
-                offsets.put(partition.partition(), found.offset());
-              }
-            });
+        .forEach((partition, found) -> {
+          if (found != null && partition.topic().equals(topic)) {
+            offsets.put(partition.partition(), found.offset());
+          }
+        });
     return offsets;
   }
 

@@ -96,11 +96,10 @@ public final class LossRules {
   public List<Integer> idle(
       Collection<Integer> partitions, Map<Integer, Long> ends, IntToLongFunction next) {
     return partitions.stream()
-        .filter(
-            partition -> {
-              long end = ends.getOrDefault(partition, 0L);
-              return end >= next.applyAsLong(partition) && log.isRead(Map.of(partition, end), next);
-            })
+        .filter(partition -> {
+          long end = ends.getOrDefault(partition, 0L);
+          return end >= next.applyAsLong(partition) && log.isRead(Map.of(partition, end), next);
+        })
         .toList();
   }
 

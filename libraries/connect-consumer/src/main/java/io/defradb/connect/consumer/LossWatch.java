@@ -87,11 +87,10 @@ public final class LossWatch {
   public boolean resume(Progress stored, Map<Integer, Long> datedOffsets) {
     topicId = Broker.retried(log::id);
     LossRules.Continuation next =
-        Broker.retried(
-            () -> {
-              compaction.refresh();
-              return rules.resume(topicId, stored, datedOffsets);
-            });
+        Broker.retried(() -> {
+          compaction.refresh();
+          return rules.resume(topicId, stored, datedOffsets);
+        });
     if (next.isNewTopic()) {
       trimmed.addAll(Broker.retried(log::ends).keySet());
       return false;

@@ -21,10 +21,9 @@ public interface TopicEnds {
    */
   default boolean isRead(Map<Integer, Long> ends, IntToLongFunction next) {
     return ends.entrySet().stream()
-        .noneMatch(
-            end -> {
-              long from = next.applyAsLong(end.getKey());
-              return from < end.getValue() && mayHaveRecords(end.getKey(), from, end.getValue());
-            });
+        .noneMatch(end -> {
+          long from = next.applyAsLong(end.getKey());
+          return from < end.getValue() && mayHaveRecords(end.getKey(), from, end.getValue());
+        });
   }
 }

@@ -31,15 +31,14 @@ public interface TopicLog extends TopicEnds {
       Map<Integer, Long> offsets, Map<Integer, Long> readMillis) {
     Map<Integer, Long> ends = ends();
     Map<Integer, Long> truncations = new TreeMap<>();
-    offsets.forEach(
-        (partition, next) -> {
-          long limit = Math.min(next, ends.getOrDefault(partition, 0L));
-          Long read = readMillis.get(partition);
-          long unread = read == null || limit == 0 ? limit : firstAfter(partition, read, limit);
-          if (unread < next) {
-            truncations.put(partition, unread);
-          }
-        });
+    offsets.forEach((partition, next) -> {
+      long limit = Math.min(next, ends.getOrDefault(partition, 0L));
+      Long read = readMillis.get(partition);
+      long unread = read == null || limit == 0 ? limit : firstAfter(partition, read, limit);
+      if (unread < next) {
+        truncations.put(partition, unread);
+      }
+    });
     return truncations;
   }
 

@@ -120,9 +120,8 @@ public final class Hub {
       List<Mark> history = new ArrayList<>();
       scope
           .getValue()
-          .forEach(
-              mark ->
-                  history.add(new Mark(mark.path("seq").asLong(), mark.path("otherSeq").asLong())));
+          .forEach(mark ->
+              history.add(new Mark(mark.path("seq").asLong(), mark.path("otherSeq").asLong())));
       marks.put(scope.getKey(), history);
     }
     return marks;

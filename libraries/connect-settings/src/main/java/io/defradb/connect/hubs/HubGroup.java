@@ -118,11 +118,8 @@ public final class HubGroup implements AutoCloseable {
     for (Hub from : hubs) {
       hubs.stream()
           .filter(to -> !to.equals(from))
-          .forEach(
-              to ->
-                  repeat(
-                      name,
-                      new CheckedPair(List.of(from, to), collections, tasks.apply(from, to))));
+          .forEach(to ->
+              repeat(name, new CheckedPair(List.of(from, to), collections, tasks.apply(from, to))));
     }
   }
 

@@ -139,16 +139,15 @@ public final class LogComparison {
     Map<String, Long> located = locate(entries.values().stream().flatMap(List::stream).toList());
     long end = page.path("lastSeq").asLong();
     Map<String, Mark> advanced = new HashMap<>();
-    entries.forEach(
-        (scope, own) -> {
-          Mark next = advance(markOf(scope), own, located, end);
-          if (next.seq() > markOf(scope).seq()) {
-            advanced.put(scope, next);
-            stalledSince.remove(scope);
-          } else if (!own.isEmpty()) {
-            warnIfStalled(scope);
-          }
-        });
+    entries.forEach((scope, own) -> {
+      Mark next = advance(markOf(scope), own, located, end);
+      if (next.seq() > markOf(scope).seq()) {
+        advanced.put(scope, next);
+        stalledSince.remove(scope);
+      } else if (!own.isEmpty()) {
+        warnIfStalled(scope);
+      }
+    });
     if (!advanced.isEmpty()) {
       store(feedId, otherFeedId, advanced);
     }
@@ -208,9 +207,8 @@ public final class LogComparison {
       throws InterruptedException {
     ObjectNode body = JsonNodeFactory.instance.objectNode().put("feedId", feed);
     ObjectNode byScope = body.putObject("marks");
-    added.forEach(
-        (scope, mark) ->
-            byScope.putObject(scope).put("seq", mark.seq()).put("otherSeq", mark.otherSeq()));
+    added.forEach((scope, mark) ->
+        byScope.putObject(scope).put("seq", mark.seq()).put("otherSeq", mark.otherSeq()));
     hub.client()
         .call(
             "POST",

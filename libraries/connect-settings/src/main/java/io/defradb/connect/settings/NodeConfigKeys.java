@@ -84,10 +84,9 @@ public final class NodeConfigKeys {
     Function<NodeSetting, String> values =
         setting -> text(Objects.requireNonNull(given.get(setting.key())));
     NodeLogin.conflicts(setting -> !values.apply(setting).isEmpty())
-        .forEach(
-            (setting, clause) -> {
-              throw new ConfigException(setting.key() + " " + clause);
-            });
+        .forEach((setting, clause) -> {
+          throw new ConfigException(setting.key() + " " + clause);
+        });
     try {
       return NodeConnectionConfig.of(values);
     } catch (DefraException e) {

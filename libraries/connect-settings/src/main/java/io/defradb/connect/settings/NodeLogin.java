@@ -33,14 +33,13 @@ public record NodeLogin(
         given.apply(NodeSetting.API_KEY),
         given
             .apply(NodeSetting.OIDC_TOKEN_URL)
-            .map(
-                url ->
-                    new OidcClient(
-                        URI.create(url),
-                        values.apply(NodeSetting.OIDC_CLIENT_ID),
-                        values.apply(NodeSetting.OIDC_CLIENT_SECRET),
-                        values.apply(NodeSetting.OIDC_SCOPE),
-                        values.apply(NodeSetting.OIDC_AUDIENCE))),
+            .map(url ->
+                new OidcClient(
+                    URI.create(url),
+                    values.apply(NodeSetting.OIDC_CLIENT_ID),
+                    values.apply(NodeSetting.OIDC_CLIENT_SECRET),
+                    values.apply(NodeSetting.OIDC_SCOPE),
+                    values.apply(NodeSetting.OIDC_AUDIENCE))),
         given.apply(NodeSetting.CLIENT_CERTIFICATE).map(Path::of));
   }
 

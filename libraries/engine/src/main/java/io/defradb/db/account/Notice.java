@@ -375,12 +375,11 @@ public enum Notice {
   /** Returns the causes that peers report to each other. */
   public static Stream<Notice> ofPeers() {
     return Arrays.stream(values())
-        .filter(
-            it ->
-                switch (it.severity) {
-                  case UNDELIVERED, UNAPPLIED, WARNING -> true;
-                  default -> false;
-                });
+        .filter(it ->
+            switch (it.severity) {
+              case UNDELIVERED, UNAPPLIED, WARNING -> true;
+              default -> false;
+            });
   }
 
   /** Returns the place in the manual that explains a cause, a state or a kind of difference. */

@@ -276,16 +276,15 @@ public final class NoticeStore {
   public void adoptFormerWarnings() {
     FORMER_WARNINGS
         .get(local)
-        .ifPresent(
-            stored -> {
-              var in = new ByteSource(stored.unsafeArray());
-              for (int i = in.count(); i > 0; i--) {
-                String label = in.text();
-                ENTRIES.put(
-                    local, Map.entry(NOTE + label, in.text()), StoredNotice.readWarning(label, in));
-              }
-              FORMER_WARNINGS.delete(local);
-            });
+        .ifPresent(stored -> {
+          var in = new ByteSource(stored.unsafeArray());
+          for (int i = in.count(); i > 0; i--) {
+            String label = in.text();
+            ENTRIES.put(
+                local, Map.entry(NOTE + label, in.text()), StoredNotice.readWarning(label, in));
+          }
+          FORMER_WARNINGS.delete(local);
+        });
   }
 
   private StoredNotice read(Notice cause, String collection) {

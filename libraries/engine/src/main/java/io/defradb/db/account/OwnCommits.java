@@ -54,12 +54,11 @@ public record OwnCommits(CommitReader commits) {
   /** Returns a head that this node has made, other than a deletion. */
   public Optional<Cid> ownHead(List<Cid> heads) {
     return heads.stream()
-        .filter(
-            head ->
-                commits
-                    .entry(head)
-                    .filter(entry -> isOwn(entry) && entry.op() != LogEntry.Op.DELETE)
-                    .isPresent())
+        .filter(head ->
+            commits
+                .entry(head)
+                .filter(entry -> isOwn(entry) && entry.op() != LogEntry.Op.DELETE)
+                .isPresent())
         .findFirst();
   }
 

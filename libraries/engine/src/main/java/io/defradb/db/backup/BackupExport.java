@@ -63,13 +63,12 @@ public final class BackupExport {
   static CollectionVersion collection(Catalog catalog, String name) {
     return catalog
         .activeByName(name)
-        .orElseThrow(
-            () ->
-                new DefraException(
-                    ErrorCode.COLLECTION_NOT_FOUND,
-                    "failed to get collection: key not found",
-                    "Name",
-                    name));
+        .orElseThrow(() ->
+            new DefraException(
+                ErrorCode.COLLECTION_NOT_FOUND,
+                "failed to get collection: key not found",
+                "Name",
+                name));
   }
 
   /** Writes the complete export, and returns what it leaves out; does not close {@code out}. */

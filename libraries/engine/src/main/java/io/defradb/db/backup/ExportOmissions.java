@@ -74,16 +74,15 @@ final class ExportOmissions {
     var unknown = new ArrayList<>(exported);
     transaction
         .commits()
-        .scanEncrypted(
-            docId -> {
-              for (CollectionVersion collection : List.copyOf(unknown)) {
-                if (documents.get(collection, docId, false).isPresent()) {
-                  warnings.add(Kind.DECRYPTED, collection.name());
-                  unknown.remove(collection);
-                }
-              }
-              return !unknown.isEmpty();
-            });
+        .scanEncrypted(docId -> {
+          for (CollectionVersion collection : List.copyOf(unknown)) {
+            if (documents.get(collection, docId, false).isPresent()) {
+              warnings.add(Kind.DECRYPTED, collection.name());
+              unknown.remove(collection);
+            }
+          }
+          return !unknown.isEmpty();
+        });
   }
 
   /** Returns the key fields of a collection whose targets are not exported. */

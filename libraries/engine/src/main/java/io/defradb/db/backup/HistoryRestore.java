@@ -181,18 +181,16 @@ public final class HistoryRestore {
 
   /** Stores the blocks of a unit that is too large for memory as pending blocks. */
   private void keep() {
-    transactions.transact(
-        transaction -> {
-          BlockMerger merger = transaction.merger();
-          keys.forEach(merger::keepKey);
-          fetched.forEach(
-              (cid, block) -> {
-                if (!isErased(transaction, block)) {
-                  merger.keep(cid, block);
-                }
-              });
-          return true;
-        });
+    transactions.transact(transaction -> {
+      BlockMerger merger = transaction.merger();
+      keys.forEach(merger::keepKey);
+      fetched.forEach((cid, block) -> {
+        if (!isErased(transaction, block)) {
+          merger.keep(cid, block);
+        }
+      });
+      return true;
+    });
     fetched.clear();
     keys.clear();
     bytes = 0;
@@ -326,12 +324,11 @@ public final class HistoryRestore {
     return transaction
         .catalog()
         .activeById(collectionId)
-        .orElseThrow(
-            () ->
-                new DefraException(
-                    ErrorCode.COLLECTION_NOT_FOUND,
-                    "the collection of a history does not exist, add its schema first",
-                    "CollectionID",
-                    collectionId));
+        .orElseThrow(() ->
+            new DefraException(
+                ErrorCode.COLLECTION_NOT_FOUND,
+                "the collection of a history does not exist, add its schema first",
+                "CollectionID",
+                collectionId));
   }
 }

@@ -122,11 +122,10 @@ public record CatalogState(
 
   private static Map<String, CollectionVersion> sorted(Map<String, CollectionVersion> versions) {
     List<CollectionVersion> all = new ArrayList<>(versions.values());
-    all.sort(
-        (a, b) ->
-            a.name().equals(b.name())
-                ? a.versionId().compareTo(b.versionId())
-                : a.name().compareTo(b.name()));
+    all.sort((a, b) ->
+        a.name().equals(b.name())
+            ? a.versionId().compareTo(b.versionId())
+            : a.name().compareTo(b.name()));
     Map<String, CollectionVersion> sorted = new LinkedHashMap<>();
     all.forEach(version -> sorted.put(version.versionId(), version));
     return Collections.unmodifiableMap(sorted);
@@ -142,10 +141,8 @@ public record CatalogState(
     CollectionVersion host = activeById.get(collectionId);
     return host != null
         && host.field(fieldName)
-            .filter(
-                it ->
-                    RelationSides.isOneToOne(
-                        host, it, id -> Optional.ofNullable(activeById.get(id))))
+            .filter(it ->
+                RelationSides.isOneToOne(host, it, id -> Optional.ofNullable(activeById.get(id))))
             .isPresent();
   }
 

@@ -132,13 +132,12 @@ final class PendingCatalog {
     SortedMap<byte[], Overlay.Change> entries = new TreeMap<>(Arrays::compareUnsigned);
     if (!removed.isEmpty()) {
       Map<String, Long> removedUpTo = new HashMap<>(state.removedUpTo());
-      removed.forEach(
-          (shortId, collectionId) -> {
-            entries.put(
-                CatalogStore.removedKey(collectionId, shortId),
-                new Overlay.Change(CatalogStore.removed(shortId, lastSeq)));
-            removedUpTo.put(collectionId, lastSeq);
-          });
+      removed.forEach((shortId, collectionId) -> {
+        entries.put(
+            CatalogStore.removedKey(collectionId, shortId),
+            new Overlay.Change(CatalogStore.removed(shortId, lastSeq)));
+        removedUpTo.put(collectionId, lastSeq);
+      });
       state = state.withRemovedUpTo(removedUpTo);
     }
     return entries;
@@ -159,11 +158,10 @@ final class PendingCatalog {
         ByteBuffer.allocate(Long.BYTES).putLong(generation).array());
     CatalogState stateBefore = state;
     boolean wasChanged = isChanged;
-    overlay.onUndo(
-        () -> {
-          state = stateBefore;
-          isChanged = wasChanged;
-        });
+    overlay.onUndo(() -> {
+      state = stateBefore;
+      isChanged = wasChanged;
+    });
     state = CatalogState.of(generation, versions, numbers, shortIds, lastShortId, removedUpTo);
     isChanged = true;
   }

@@ -244,11 +244,10 @@ public final class TransactionCatalog implements Catalog, VersionNumbers {
     return added.stream()
         .filter(root -> root.versionId().equals(root.collectionId()))
         .filter(root -> isRemoved(root.collectionId()))
-        .flatMap(
-            root ->
-                state().versionsOf(root.collectionId()).stream()
-                    .filter(version -> !ids.contains(version.versionId()))
-                    .map(version -> version.renewedFrom(root)))
+        .flatMap(root ->
+            state().versionsOf(root.collectionId()).stream()
+                .filter(version -> !ids.contains(version.versionId()))
+                .map(version -> version.renewedFrom(root)))
         .toList();
   }
 
@@ -307,11 +306,10 @@ public final class TransactionCatalog implements Catalog, VersionNumbers {
     List<IndexDescription> more = new ArrayList<>(collection.indexes());
     more.add(numbered);
     SharedFieldPolicies.check(collection.withIndexes(more));
-    atomically(
-        () -> {
-          indexes.build(shortId(collection.collectionId()), collection, numbered);
-          put(List.of(collection.withIndexes(more)));
-        });
+    atomically(() -> {
+      indexes.build(shortId(collection.collectionId()), collection, numbered);
+      put(List.of(collection.withIndexes(more)));
+    });
     return numbered;
   }
 
@@ -319,13 +317,12 @@ public final class TransactionCatalog implements Catalog, VersionNumbers {
   public void dropIndex(CollectionVersion collection, String indexName) {
     List<IndexDescription> left = new ArrayList<>(collection.indexes());
     left.removeIf(index -> index.name().equals(indexName));
-    atomically(
-        () -> {
-          put(List.of(collection.withIndexes(left)));
-          // Last: if this fails after entries were spilled to disk, no query may use the index.
-          collection.indexes().stream()
-              .filter(index -> !left.contains(index))
-              .forEach(index -> indexes.drop(collection.collectionId(), index));
-        });
+    atomically(() -> {
+      put(List.of(collection.withIndexes(left)));
+      // Last: if this fails after entries were spilled to disk, no query may use the index.
+      collection.indexes().stream()
+          .filter(index -> !left.contains(index))
+          .forEach(index -> indexes.drop(collection.collectionId(), index));
+    });
   }
 }

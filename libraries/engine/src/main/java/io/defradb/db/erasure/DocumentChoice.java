@@ -51,10 +51,9 @@ record DocumentChoice(Transaction transaction, CollectionVersion collection, Pri
     }
     Catalog catalog = transaction.catalog();
     if (catalog.all().stream()
-        .anyMatch(
-            it ->
-                it.name().equals(collection.name())
-                    && catalog.removedUpTo().containsKey(it.collectionId()))) {
+        .anyMatch(it ->
+            it.name().equals(collection.name())
+                && catalog.removedUpTo().containsKey(it.collectionId()))) {
       warnings.add(
           "the filter cannot find the documents from before the collection was dropped, which topics"
               + " and lakes may have: name their DocIDs, with force");

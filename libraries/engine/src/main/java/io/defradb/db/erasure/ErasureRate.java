@@ -34,10 +34,8 @@ record ErasureRate(LocalState local) {
   void acquire(int documents, Instant now) {
     Map.Entry<Long, Long> hour =
         USED.get(local)
-            .filter(
-                it ->
-                    Duration.between(Instant.ofEpochMilli(it.getKey()), now).abs().compareTo(HOUR)
-                        < 0)
+            .filter(it ->
+                Duration.between(Instant.ofEpochMilli(it.getKey()), now).abs().compareTo(HOUR) < 0)
             .orElse(Map.entry(now.toEpochMilli(), 0L));
     long used = hour.getValue();
     if (used + documents > PER_HOUR) {

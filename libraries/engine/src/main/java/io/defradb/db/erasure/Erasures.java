@@ -121,11 +121,10 @@ public final class Erasures {
     }
     String id = order.id();
     Optional<Set<String>> holders = processor.findHolders(own(order), false);
-    processor.write(
-        transaction -> {
-          new ErasureRate(transaction.local()).acquire(order.docIds().size(), order.time());
-          return OrderProcessor.store(transaction, own(order), holders.orElse(null));
-        });
+    processor.write(transaction -> {
+      new ErasureRate(transaction.local()).acquire(order.docIds().size(), order.time());
+      return OrderProcessor.store(transaction, own(order), holders.orElse(null));
+    });
     database.sync();
     LOG.atInfo()
         .addKeyValue("Order", id)
@@ -208,11 +207,10 @@ public final class Erasures {
 
   /** Accepts all orders, also earlier orders, that a peer signs or has accepted. */
   public void trust(String peerId) {
-    processor.write(
-        transaction -> {
-          new PeerRecords(transaction.local()).trust(peerId);
-          return true;
-        });
+    processor.write(transaction -> {
+      new PeerRecords(transaction.local()).trust(peerId);
+      return true;
+    });
     peers.trustChanged();
   }
 
@@ -224,11 +222,10 @@ public final class Erasures {
     if (!isKnown(peerId)) {
       throw new DefraException(ErrorCode.KEY_NOT_FOUND, "the peer is not known", "Peer", peerId);
     }
-    processor.write(
-        transaction -> {
-          new PeerRecords(transaction.local()).forget(peerId, transaction.log().newestSeq());
-          return true;
-        });
+    processor.write(transaction -> {
+      new PeerRecords(transaction.local()).forget(peerId, transaction.log().newestSeq());
+      return true;
+    });
     database.sync(); // a power failure must not bring the trust back
     peers.forgotten(peerId);
     LOG.atInfo().addKeyValue("Peer", peerId).log("Erasures no longer wait for a peer");

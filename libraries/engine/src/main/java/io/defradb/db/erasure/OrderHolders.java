@@ -69,12 +69,11 @@ final class OrderHolders {
         .holders(id)
         .ifPresentOrElse(open::addAll, () -> known.forEach(node -> open.add(node.peerId())));
     open.add(stored.signed().isOwn() ? peers.self() : stored.signed().signer());
-    receipts.forEach(
-        (peer, receipt) -> {
-          if (receipt.kept() > 0 || receipt.peers().containsKey(peer)) {
-            open.add(peer);
-          }
-        });
+    receipts.forEach((peer, receipt) -> {
+      if (receipt.kept() > 0 || receipt.peers().containsKey(peer)) {
+        open.add(peer);
+      }
+    });
     Set<String> found = new TreeSet<>();
     while (!open.isEmpty()) {
       String peer = open.remove();

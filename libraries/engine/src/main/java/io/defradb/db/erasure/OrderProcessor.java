@@ -237,10 +237,9 @@ public final class OrderProcessor {
   /** Writes unless the order was meanwhile accepted for more documents. */
   private void writeIfUnchanged(
       String id, AcceptedOrder expected, Function<Transaction, Boolean> work) {
-    write(
-        transaction ->
-            new ErasureRecords(transaction.local()).order(id).orElseThrow().equals(expected)
-                && work.apply(transaction));
+    write(transaction ->
+        new ErasureRecords(transaction.local()).order(id).orElseThrow().equals(expected)
+            && work.apply(transaction));
   }
 
   /** Returns the receipt that this node sends once the accepted documents have left its files. */
@@ -278,10 +277,8 @@ public final class OrderProcessor {
     nodes.values().stream()
         .sorted(Comparator.comparing(node -> !node.hasLeft()))
         .limit(Receipt.PEERS_MAX)
-        .forEach(
-            node ->
-                named.put(
-                    node.peerId(), !node.blockingReason().equals(ErasurePeers.Node.NOT_CAPABLE)));
+        .forEach(node ->
+            named.put(node.peerId(), !node.blockingReason().equals(ErasurePeers.Node.NOT_CAPABLE)));
     return named;
   }
 
@@ -306,11 +303,10 @@ public final class OrderProcessor {
     }
     return (int)
         docIds.stream()
-            .filter(
-                docId ->
-                    transaction.commits().tip(collection, docId).isPresent()
-                        || (hasReaders
-                            && transaction.markers().of(collectionId, docId).eviction() != null))
+            .filter(docId ->
+                transaction.commits().tip(collection, docId).isPresent()
+                    || (hasReaders
+                        && transaction.markers().of(collectionId, docId).eviction() != null))
             .count();
   }
 
@@ -322,14 +318,13 @@ public final class OrderProcessor {
    */
   public void addReceipts(List<Signed> receipts, int perOrderMax) {
     if (!receipts.isEmpty()
-        && write(
-            transaction -> {
-              boolean isChanged = false;
-              for (Signed signed : receipts) {
-                isChanged |= add(new ErasureRecords(transaction.local()), signed, perOrderMax);
-              }
-              return isChanged;
-            })) {
+        && write(transaction -> {
+          boolean isChanged = false;
+          for (Signed signed : receipts) {
+            isChanged |= add(new ErasureRecords(transaction.local()), signed, perOrderMax);
+          }
+          return isChanged;
+        })) {
       peers.get().journalChanged();
     }
   }

@@ -94,12 +94,11 @@ public record PeerRecords(LocalState local) {
   public void addKnownOf(PeerRecords other) {
     other
         .known()
-        .forEach(
-            (peer, isCapable) -> {
-              if (!isKnown(peer) && !FORGOTTEN.contains(local, peer)) {
-                putContact(peer, new Contact(isCapable, Long.MAX_VALUE));
-              }
-            });
+        .forEach((peer, isCapable) -> {
+          if (!isKnown(peer) && !FORGOTTEN.contains(local, peer)) {
+            putContact(peer, new Contact(isCapable, Long.MAX_VALUE));
+          }
+        });
   }
 
   /** Ends the trust in the peers that other records do not trust. */

@@ -78,11 +78,10 @@ final class ReceiptRenewal {
   }
 
   private void store(Receipt receipt) {
-    database.remove(
-        removal -> {
-          new ErasureRecords(removal.transaction().local())
-              .putReceipt(receipt.orderId(), Signed.own(receipt.encode()));
-          return true;
-        });
+    database.remove(removal -> {
+      new ErasureRecords(removal.transaction().local())
+          .putReceipt(receipt.orderId(), Signed.own(receipt.encode()));
+      return true;
+    });
   }
 }

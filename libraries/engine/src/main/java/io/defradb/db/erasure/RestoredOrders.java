@@ -49,11 +49,10 @@ public final class RestoredOrders {
     List<DocId> docIds = order.select(accepted.accepted());
     for (int from = 0; from < docIds.size(); from += ERASED_AT_ONCE) {
       List<DocId> some = docIds.subList(from, Math.min(docIds.size(), from + ERASED_AT_ONCE));
-      restored.remove(
-          removal -> {
-            some.forEach(docId -> removal.erase(order.collectionId(), docId));
-            return true;
-          });
+      restored.remove(removal -> {
+        some.forEach(docId -> removal.erase(order.collectionId(), docId));
+        return true;
+      });
     }
   }
 }

@@ -218,11 +218,10 @@ final class StatusReader {
     SortedMap<String, Boolean> read = new TreeMap<>();
     consumers.stream()
         .filter(consumer -> consumer.mayRead(collection))
-        .forEach(
-            consumer ->
-                read.put(
-                    consumer.name(),
-                    consumer.readSeq() >= seq || hasPublished(consumer.report(), topics)));
+        .forEach(consumer ->
+            read.put(
+                consumer.name(),
+                consumer.readSeq() >= seq || hasPublished(consumer.report(), topics)));
     return read;
   }
 

@@ -21,10 +21,8 @@ public record TopicReceipt(String connector, String topic, String obstacle, bool
         new ErasureRecords(transaction.local()).appliedSeq(order.id()).orElse(Long.MAX_VALUE);
     return Publications.of(transaction.local(), collectionName(transaction, order)).stream()
         .filter(it -> !it.isReleased())
-        .map(
-            it ->
-                new TopicReceipt(
-                    it.connector(), it.topic(), it.obstacle(), it.hasErased(appliedSeq)))
+        .map(it ->
+            new TopicReceipt(it.connector(), it.topic(), it.obstacle(), it.hasErased(appliedSeq)))
         .sorted(Comparator.comparing(TopicReceipt::isSettled))
         .toList();
   }

@@ -54,9 +54,8 @@ public record CollectionInfo(
     Map<String, List<CollectionVersion>> versions = versionsByName(transaction);
     boolean hasLost = RecordKind.LOST_DOCUMENT.exists(transaction.local());
     return names.stream()
-        .map(
-            name ->
-                read(transaction, name, versions.getOrDefault(name, List.of()), hasLost, routing))
+        .map(name ->
+            read(transaction, name, versions.getOrDefault(name, List.of()), hasLost, routing))
         .toList();
   }
 
@@ -67,18 +66,17 @@ public record CollectionInfo(
     Catalog catalog = transaction.catalog();
     List<String> names = new ArrayList<>();
     versionsByName(transaction)
-        .forEach(
-            (name, versions) -> {
-              if (storedIds(catalog, versions).isEmpty()
-                  && Publications.of(transaction.local(), name).stream()
-                      .filter(it -> it.connector().equals(connector) && !it.isReleased())
-                      .map(Publication::lowestPosition)
-                      .max(Long::compare)
-                      .filter(position -> position <= droppedAt(catalog, versions))
-                      .isPresent()) {
-                names.add(name);
-              }
-            });
+        .forEach((name, versions) -> {
+          if (storedIds(catalog, versions).isEmpty()
+              && Publications.of(transaction.local(), name).stream()
+                  .filter(it -> it.connector().equals(connector) && !it.isReleased())
+                  .map(Publication::lowestPosition)
+                  .max(Long::compare)
+                  .filter(position -> position <= droppedAt(catalog, versions))
+                  .isPresent()) {
+            names.add(name);
+          }
+        });
     return names;
   }
 

@@ -36,15 +36,14 @@ public record DeliveryReport(
         shards.stream().allMatch(shard -> shard >= 0 && shard < shardCount),
         "shards must be between 0 and shardCount - 1");
     require(collections.size() <= COLLECTIONS_MAX, "a report can have at most 10000 collections");
-    collections.forEach(
-        (name, range) -> {
-          require(
-              range.afterSeq() >= 0 && range.throughSeq() >= 0,
-              "afterSeq and throughSeq must not be negative");
-          require(
-              name.length() <= CHARS_MAX && range.blockingReason().length() <= CHARS_MAX,
-              "names and obstacles can have at most 500 characters");
-        });
+    collections.forEach((name, range) -> {
+      require(
+          range.afterSeq() >= 0 && range.throughSeq() >= 0,
+          "afterSeq and throughSeq must not be negative");
+      require(
+          name.length() <= CHARS_MAX && range.blockingReason().length() <= CHARS_MAX,
+          "names and obstacles can have at most 500 characters");
+    });
   }
 
   /** Returns whether two tasks with these reports cannot run at the same time. */

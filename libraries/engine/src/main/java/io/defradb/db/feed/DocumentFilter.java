@@ -53,12 +53,11 @@ public interface DocumentFilter {
 
     /** Tests a document, given its CBOR values by field name. */
     public boolean matches(SortedMap<String, Bytes> image) {
-      return predicate.test(
-          name -> {
-            Bytes cbor = image.get(name);
-            FieldKind kind = kinds.get(name);
-            return cbor == null || kind == null ? Value.NULL : ValueCbor.decode(kind, cbor);
-          });
+      return predicate.test(name -> {
+        Bytes cbor = image.get(name);
+        FieldKind kind = kinds.get(name);
+        return cbor == null || kind == null ? Value.NULL : ValueCbor.decode(kind, cbor);
+      });
     }
   }
 }

@@ -112,10 +112,9 @@ public final class FeedMarks {
 
   private static boolean isRemoved(Transaction transaction, DocId docId, Cid commit) {
     return transaction.catalog().active().stream()
-        .anyMatch(
-            collection ->
-                ForgottenCommits.of(transaction.markers().of(collection.collectionId(), docId))
-                    .contains(commit));
+        .anyMatch(collection ->
+            ForgottenCommits.of(transaction.markers().of(collection.collectionId(), docId))
+                .contains(commit));
   }
 
   /** Returns the marks that relate to another feed, by their scope, such as a collection. */
@@ -145,22 +144,17 @@ public final class FeedMarks {
     if (!meantFeedId.equals(feedId.get())) {
       throw new DefraException(ErrorCode.FEED_GONE, "the marks are for another feed");
     }
-    ConflictRetry.OWN.run(
-        () -> {
-          try (Transaction transaction = database.begin(Origin.LOCAL)) {
-            long newest = transaction.log().newestSeq();
-            marks.forEach(
-                (scope, mark) -> {
-                  check(otherFeedId, scope, mark, newest);
-                  put(
-                      transaction.local(),
-                      Map.entry(Map.entry(principal.did(), otherFeedId), scope),
-                      mark);
-                });
-            transaction.commit();
-            return true;
-          }
+    ConflictRetry.OWN.run(() -> {
+      try (Transaction transaction = database.begin(Origin.LOCAL)) {
+        long newest = transaction.log().newestSeq();
+        marks.forEach((scope, mark) -> {
+          check(otherFeedId, scope, mark, newest);
+          put(transaction.local(), Map.entry(Map.entry(principal.did(), otherFeedId), scope), mark);
         });
+        transaction.commit();
+        return true;
+      }
+    });
   }
 
   private static void check(String otherFeedId, String scope, MarkHistory.Mark mark, long newest) {

@@ -55,11 +55,10 @@ public final class FormerReaders {
   /** Returns whether a principal has ever lost the right to read a document. */
   public boolean has(Principal principal, DocId docId) {
     return actors(principal)
-        .anyMatch(
-            actor -> {
-              List<String> exceptions = exceptions(actor, docId);
-              return exceptions != null && !exceptions.contains(principal.did());
-            });
+        .anyMatch(actor -> {
+          List<String> exceptions = exceptions(actor, docId);
+          return exceptions != null && !exceptions.contains(principal.did());
+        });
   }
 
   /**

@@ -66,13 +66,12 @@ public final class Publications {
           all.stream()
               .filter(Publication::isReleased)
               .findFirst()
-              .orElseThrow(
-                  () ->
-                      new DefraException(
-                          ErrorCode.BUSY,
-                          "too many connectors have published the collection",
-                          "Name",
-                          collection));
+              .orElseThrow(() ->
+                  new DefraException(
+                      ErrorCode.BUSY,
+                      "too many connectors have published the collection",
+                      "Name",
+                      collection));
       PUBLICATIONS.delete(local, unused.key());
     }
   }

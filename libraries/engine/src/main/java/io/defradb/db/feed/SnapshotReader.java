@@ -166,14 +166,13 @@ public final class SnapshotReader implements AutoCloseable {
 
   private void readOutside(OutsideDocuments documents, FeedSink sink) {
     boolean hasMore =
-        documents.examineNext(
-            docId -> {
-              if (query.shard().contains(docId.text())) {
-                documents.write(docId, seq, json);
-                sink.accept(seq, json);
-                count++;
-              }
-            });
+        documents.examineNext(docId -> {
+          if (query.shard().contains(docId.text())) {
+            documents.write(docId, seq, json);
+            sink.accept(seq, json);
+            count++;
+          }
+        });
     if (!hasMore) {
       outside = null;
     }

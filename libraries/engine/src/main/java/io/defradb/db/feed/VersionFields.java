@@ -78,14 +78,13 @@ record VersionFields(
       return;
     }
     json.beginObject();
-    fields.forEach(
-        (name, cbor) -> {
-          FieldKind kind = kinds.get(name);
-          byte[] member = names.get(name);
-          if (kind != null && member != null) {
-            json.name(member).writeCbor(kind, cbor.unsafeArray(), 0, cbor.length());
-          }
-        });
+    fields.forEach((name, cbor) -> {
+      FieldKind kind = kinds.get(name);
+      byte[] member = names.get(name);
+      if (kind != null && member != null) {
+        json.name(member).writeCbor(kind, cbor.unsafeArray(), 0, cbor.length());
+      }
+    });
     json.endObject();
   }
 

@@ -155,10 +155,9 @@ public final class StoreCommits implements CommitReader {
     List<FieldHeads> fields = new ArrayList<>();
     record
         .fields()
-        .forEach(
-            (number, field) -> {
-              fields.add(new FieldHeads(name(versions, number), number, cids(field.heads())));
-            });
+        .forEach((number, field) -> {
+          fields.add(new FieldHeads(name(versions, number), number, cids(field.heads())));
+        });
     return new DocumentHeads(docId, collectionId, cids(record.heads()), fields);
   }
 

@@ -359,10 +359,9 @@ public final class StoreReader implements DocumentReader {
       CollectionVersion collection, Cid cid, boolean isDeletedShown, LongConsumer held) {
     return past.at(collection, cid, held).stream()
         .filter(document -> isDeletedShown || !document.isDeleted())
-        .filter(
-            document ->
-                access.isAllowed(
-                    principal, DocumentAccess.Permission.READ, collection, document.docId()))
+        .filter(document ->
+            access.isAllowed(
+                principal, DocumentAccess.Permission.READ, collection, document.docId()))
         .map(document -> masked(collection, document))
         .toList();
   }

@@ -90,10 +90,9 @@ public final class DocumentIndexes {
         Set<List<Bytes>> now = entries(version, index, after);
         old.stream()
             .filter(entry -> !now.contains(entry))
-            .forEach(
-                entry ->
-                    overlay.delete(
-                        ColumnFamilies.INDEX, keys.entry(collection, index.id(), entry, docId)));
+            .forEach(entry ->
+                overlay.delete(
+                    ColumnFamilies.INDEX, keys.entry(collection, index.id(), entry, docId)));
         if (after != null && index.isUnique() && isRepeating(version, index, after)) {
           onViolation.accept(violation(version, index, docId, after));
         }
@@ -134,10 +133,9 @@ public final class DocumentIndexes {
   private static boolean isRepeating(
       CollectionVersion version, IndexDescription index, Map<String, Bytes> values) {
     return index.fields().stream()
-        .anyMatch(
-            field ->
-                kind(version, field.name()) == FieldKind.JSON
-                    && IndexedValues.isRepeating(value(values, field.name())));
+        .anyMatch(field ->
+            kind(version, field.name()) == FieldKind.JSON
+                && IndexedValues.isRepeating(value(values, field.name())));
   }
 
   void add(
@@ -181,15 +179,12 @@ public final class DocumentIndexes {
       Map<String, Bytes> values) {
     return version.indexes().stream()
         .filter(IndexDescription::isUnique)
-        .filter(
-            index ->
-                isRepeating(version, index, values)
-                    || entries(version, index, values).stream()
-                        .anyMatch(
-                            entry ->
-                                !entry.contains(ValueCbor.NULL)
-                                    && isTaken(
-                                        overlay, keys.equal(collection, index.id(), entry), docId)))
+        .filter(index ->
+            isRepeating(version, index, values)
+                || entries(version, index, values).stream()
+                    .anyMatch(entry ->
+                        !entry.contains(ValueCbor.NULL)
+                            && isTaken(overlay, keys.equal(collection, index.id(), entry), docId)))
         .map(IndexDescription::name)
         .findFirst();
   }

@@ -136,12 +136,11 @@ public final class IndexBuilder {
 
   private static Map<String, Bytes> values(RecordView record, Map<String, Integer> numbers) {
     Map<String, Bytes> values = new HashMap<>();
-    numbers.forEach(
-        (name, number) -> {
-          if (number >= 0) {
-            values.put(name, record.value(number));
-          }
-        });
+    numbers.forEach((name, number) -> {
+      if (number >= 0) {
+        values.put(name, record.value(number));
+      }
+    });
     return values;
   }
 

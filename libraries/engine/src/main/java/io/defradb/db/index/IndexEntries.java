@@ -52,13 +52,12 @@ public final class IndexEntries {
     }
     record
         .fields()
-        .forEach(
-            (number, field) -> {
-              if (!field.value().equals(ValueCbor.NULL)
-                  && versions.stream().anyMatch(it -> SystemIndexes.isRelation(it, number))) {
-                add.accept(SystemIndexes.relationIndex(number), List.of(field.value()));
-              }
-            });
+        .forEach((number, field) -> {
+          if (!field.value().equals(ValueCbor.NULL)
+              && versions.stream().anyMatch(it -> SystemIndexes.isRelation(it, number))) {
+            add.accept(SystemIndexes.relationIndex(number), List.of(field.value()));
+          }
+        });
     if (collection.identity().hasKey()) {
       KeyIndex.alias(collection, docId, values).ifPresent(entry -> add.accept(KeyIndex.ID, entry));
     }

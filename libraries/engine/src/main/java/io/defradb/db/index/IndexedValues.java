@@ -68,12 +68,11 @@ final class IndexedValues {
     if (value instanceof Value.Fields fields) {
       fields
           .values()
-          .forEach(
-              (name, member) -> {
-                path.add(name);
-                leaves(member, path, values);
-                path.remove(path.size() - 1);
-              });
+          .forEach((name, member) -> {
+            path.add(name);
+            leaves(member, path, values);
+            path.remove(path.size() - 1);
+          });
     } else if (value instanceof Value.Items items) {
       path.add(ELEMENT);
       for (Value item : items.values()) {

@@ -38,16 +38,15 @@ public final class ClientIngest {
    *     or a later one
    */
   public List<ClientResult> apply(ClientBatch batch, Principal principal) {
-    return ConflictRetry.OWN.run(
-        () -> {
-          Map<Integer, Rejected> rejected = new HashMap<>();
-          List<ClientResult> results = null;
-          while (results == null) {
-            results = attempt(batch, principal, rejected);
-          }
-          database.sync(); // the client forgets the writes that have a result
-          return results;
-        });
+    return ConflictRetry.OWN.run(() -> {
+      Map<Integer, Rejected> rejected = new HashMap<>();
+      List<ClientResult> results = null;
+      while (results == null) {
+        results = attempt(batch, principal, rejected);
+      }
+      database.sync(); // the client forgets the writes that have a result
+      return results;
+    });
   }
 
   /**

@@ -65,13 +65,12 @@ final class ClientWriteApplier {
     writer.requireNotEvicted(version, docId);
     return documents
         .get(version, docId, isDeletedShown)
-        .orElseThrow(
-            () ->
-                new DefraException(
-                    ErrorCode.DOCUMENT_NOT_FOUND,
-                    "no document for the given ID exists",
-                    "DocID",
-                    docId));
+        .orElseThrow(() ->
+            new DefraException(
+                ErrorCode.DOCUMENT_NOT_FOUND,
+                "no document for the given ID exists",
+                "DocID",
+                docId));
   }
 
   private Applied upsert(IngestCollection collection, Map<String, Value> key, Write write) {

@@ -70,10 +70,9 @@ final class DocumentFinder {
     IndexDescription index =
         collection
             .uniqueIndexOn(key)
-            .orElseThrow(
-                () ->
-                    IngestCollection.invalidKey(
-                        "no unique index on exactly the key", "Fields", key.keySet()));
+            .orElseThrow(() ->
+                IngestCollection.invalidKey(
+                    "no unique index on exactly the key", "Fields", key.keySet()));
     List<Value> values = new ArrayList<>(key.size());
     for (IndexDescription.IndexedField field : index.fields()) {
       values.add(key.getOrDefault(field.name(), Value.NULL));

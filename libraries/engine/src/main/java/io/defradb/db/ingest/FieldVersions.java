@@ -56,9 +56,8 @@ final class FieldVersions {
     stated.forEach(
         (field, version) -> groups.computeIfAbsent(version, any -> new ArrayList<>()).add(field));
     var text = new StringBuilder(Objects.toString(others, ""));
-    groups.forEach(
-        (version, fields) ->
-            text.append(SEPARATOR).append(version).append(' ').append(String.join(" ", fields)));
+    groups.forEach((version, fields) ->
+        text.append(SEPARATOR).append(version).append(' ').append(String.join(" ", fields)));
     return text.toString();
   }
 }

@@ -68,11 +68,10 @@ public final class Ingest {
         applier.route(
             database
                 .groupRouting()
-                .orElseThrow(
-                    () ->
-                        new DefraException(
-                            ErrorCode.UNAVAILABLE,
-                            "records of other groups can be skipped only by a hub that has the description of its fleet")));
+                .orElseThrow(() ->
+                    new DefraException(
+                        ErrorCode.UNAVAILABLE,
+                        "records of other groups can be skipped only by a hub that has the description of its fleet")));
       }
       return apply(batch, applier, transaction, principal);
     }
@@ -118,15 +117,13 @@ public final class Ingest {
    */
   public void move(PositionMove move, String meantFeedId) {
     requireFeed(meantFeedId);
-    ConflictRetry.OWN.run(
-        () -> {
-          try (Transaction transaction =
-              database.begin(new Origin.Ingest(move.partition().sink()))) {
-            move.apply(transaction.local(), clock.instant());
-            transaction.commit();
-            return true;
-          }
-        });
+    ConflictRetry.OWN.run(() -> {
+      try (Transaction transaction = database.begin(new Origin.Ingest(move.partition().sink()))) {
+        move.apply(transaction.local(), clock.instant());
+        transaction.commit();
+        return true;
+      }
+    });
     database.sync();
   }
 

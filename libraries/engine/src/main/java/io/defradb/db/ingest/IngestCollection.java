@@ -91,14 +91,13 @@ final class IngestCollection {
     if (key.isEmpty()) {
       throw invalidKey("key has no fields", "Key", json.toUtf8());
     }
-    key.forEach(
-        (name, value) -> {
-          if (value.isNull()
-              || !DocumentIdentity.canBeKey(field(name))
-              || DeclaredKey.hasOffset(version, name, value)) {
-            throw invalidKey("field cannot be part of a key", "Field", name);
-          }
-        });
+    key.forEach((name, value) -> {
+      if (value.isNull()
+          || !DocumentIdentity.canBeKey(field(name))
+          || DeclaredKey.hasOffset(version, name, value)) {
+        throw invalidKey("field cannot be part of a key", "Field", name);
+      }
+    });
     return key;
   }
 
@@ -164,22 +163,20 @@ final class IngestCollection {
         version
             .field(relation)
             .filter(known -> known.isPrimary() && known.kind().isRelation())
-            .orElseThrow(
-                () ->
-                    new DefraException(
-                        ErrorCode.FIELD_NOT_FOUND,
-                        "the collection has no relation of that name that stores a key",
-                        "Name",
-                        relation));
+            .orElseThrow(() ->
+                new DefraException(
+                    ErrorCode.FIELD_NOT_FOUND,
+                    "the collection has no relation of that name that stores a key",
+                    "Name",
+                    relation));
     return field
         .kind()
         .target(version.collectionId())
         .flatMap(catalog::activeById)
         .map(CollectionVersion::name)
-        .orElseThrow(
-            () ->
-                new DefraException(
-                    ErrorCode.COLLECTION_NOT_FOUND, "collection not found", "Relation", relation));
+        .orElseThrow(() ->
+            new DefraException(
+                ErrorCode.COLLECTION_NOT_FOUND, "collection not found", "Relation", relation));
   }
 
   static DefraException invalidKey(String text, String name, Object value) {

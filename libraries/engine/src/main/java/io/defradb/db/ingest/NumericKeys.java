@@ -163,15 +163,14 @@ final class NumericKeys {
   /** Returns the key with other scales. A number keeps the digits that its value needs. */
   static Map<String, Value> spelled(Map<String, Value> key, Map<String, Integer> scales) {
     Map<String, Value> spelling = new LinkedHashMap<>(key);
-    scales.forEach(
-        (field, scale) -> {
-          BigDecimal number = number(key.get(field));
-          if (number != null) {
-            int needed = number.stripTrailingZeros().scale();
-            spelling.put(
-                field, new Value.Text(number.setScale(Math.max(scale, needed)).toPlainString()));
-          }
-        });
+    scales.forEach((field, scale) -> {
+      BigDecimal number = number(key.get(field));
+      if (number != null) {
+        int needed = number.stripTrailingZeros().scale();
+        spelling.put(
+            field, new Value.Text(number.setScale(Math.max(scale, needed)).toPlainString()));
+      }
+    });
     return spelling;
   }
 

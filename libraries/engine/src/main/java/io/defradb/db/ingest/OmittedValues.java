@@ -63,12 +63,11 @@ record OmittedValues(DocumentReader documents, DocumentFinder finder, KeyChanges
       Optional<StoredDocument> former,
       StoredDocument existing) {
     of(collection, row, former)
-        .forEach(
-            (name, value) -> {
-              if (!value.equals(existing.value(collection.position(name)))) {
-                throw valuesUnknown(row);
-              }
-            });
+        .forEach((name, value) -> {
+          if (!value.equals(existing.value(collection.position(name)))) {
+            throw valuesUnknown(row);
+          }
+        });
   }
 
   private static DefraException valuesUnknown(SourceRow row) {

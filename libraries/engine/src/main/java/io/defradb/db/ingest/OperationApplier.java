@@ -282,10 +282,9 @@ final class OperationApplier {
     var changes = new LinkedHashMap<>(document);
     changes
         .entrySet()
-        .removeIf(
-            each ->
-                !stored.isHidden(collection.position(each.getKey()))
-                    && stored.value(collection.position(each.getKey())).equals(each.getValue()));
+        .removeIf(each ->
+            !stored.isHidden(collection.position(each.getKey()))
+                && stored.value(collection.position(each.getKey())).equals(each.getValue()));
     return changes;
   }
 
@@ -402,26 +401,23 @@ final class OperationApplier {
     }
     operation
         .relations()
-        .forEach(
-            (relation, relatedKey) -> {
-              IngestCollection target =
-                  collections.computeIfAbsent(
-                      collection.related(relation, transaction.catalog()), this::collection);
-              DocId docId = related.find(target, relation, relatedKey, operation.row());
-              document.put(
-                  IngestCollection.relationKeyField(relation), new Value.Text(docId.text()));
-            });
+        .forEach((relation, relatedKey) -> {
+          IngestCollection target =
+              collections.computeIfAbsent(
+                  collection.related(relation, transaction.catalog()), this::collection);
+          DocId docId = related.find(target, relation, relatedKey, operation.row());
+          document.put(IngestCollection.relationKeyField(relation), new Value.Text(docId.text()));
+        });
     if (collection.hasGenerations()) {
       document.remove(
           DocumentIdentity.GENERATION); // set by this node; a later change event contains it
     }
-    key.forEach(
-        (name, value) -> {
-          Value given = document.remove(name);
-          if (given != null && !given.equals(value)) {
-            throw IngestCollection.invalidKey("the document contradicts its key", "Field", name);
-          }
-        });
+    key.forEach((name, value) -> {
+      Value given = document.remove(name);
+      if (given != null && !given.equals(value)) {
+        throw IngestCollection.invalidKey("the document contradicts its key", "Field", name);
+      }
+    });
     return document;
   }
 

@@ -67,17 +67,16 @@ public final class SourceOffsetStore {
 
   private static byte[] encode(StoredPosition position) {
     SourcePartition partition = position.partition();
-    return write(
-        out -> {
-          out.writeByte(VERSION);
-          out.writeUTF(partition.clusterId());
-          out.writeUTF(partition.topicId());
-          out.writeLong(position.offset());
-          Instant time = position.time();
-          out.writeLong(time.getEpochSecond());
-          out.writeInt(time.getNano());
-          out.writeUTF(position.digest());
-        });
+    return write(out -> {
+      out.writeByte(VERSION);
+      out.writeUTF(partition.clusterId());
+      out.writeUTF(partition.topicId());
+      out.writeLong(position.offset());
+      Instant time = position.time();
+      out.writeLong(time.getEpochSecond());
+      out.writeInt(time.getNano());
+      out.writeUTF(position.digest());
+    });
   }
 
   static void remove(LocalState local, SourcePartition partition) {
@@ -99,12 +98,11 @@ public final class SourceOffsetStore {
   }
 
   private static byte[] encode(Key key) {
-    return write(
-        out -> {
-          out.writeUTF(key.sink);
-          out.writeUTF(key.topic);
-          out.writeInt(key.partition);
-        });
+    return write(out -> {
+      out.writeUTF(key.sink);
+      out.writeUTF(key.topic);
+      out.writeInt(key.partition);
+    });
   }
 
   private static Key decode(byte[] key) {

@@ -171,30 +171,29 @@ final class SourceTables {
   void requireUnits(IngestCollection collection, IngestOperation operation, Set<String> keyFields) {
     SourceRow row = operation.row();
     row.units()
-        .forEach(
-            (field, unit) -> {
-              Entry entry = entries.entry(collection, 'u', List.of(partition.topic(), field));
-              BiPredicate<String, String> isWider =
-                  (one, other) -> scale(other) >= 0 && scale(one) > scale(other);
-              String former =
-                  row.numbers().contains(field)
-                      ? widen(collection, entry, unit, operation, isWider)
-                      : bind(collection, entry, unit);
-              if (!former.equals(unit)) {
-                String remedy =
-                    keyFields.contains(field)
-                        ? "write a snapshot to another collection with the sink's collection.name.format"
-                        : "send the column to a new field with the sink's field.rename";
-                throw new DefraException(
-                        ErrorCode.INVALID_ARGUMENT,
-                        "the unit or scale of a column has changed: " + remedy,
-                        "Former",
-                        former,
-                        "New",
-                        unit)
-                    .with("Field", field);
-              }
-            });
+        .forEach((field, unit) -> {
+          Entry entry = entries.entry(collection, 'u', List.of(partition.topic(), field));
+          BiPredicate<String, String> isWider =
+              (one, other) -> scale(other) >= 0 && scale(one) > scale(other);
+          String former =
+              row.numbers().contains(field)
+                  ? widen(collection, entry, unit, operation, isWider)
+                  : bind(collection, entry, unit);
+          if (!former.equals(unit)) {
+            String remedy =
+                keyFields.contains(field)
+                    ? "write a snapshot to another collection with the sink's collection.name.format"
+                    : "send the column to a new field with the sink's field.rename";
+            throw new DefraException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "the unit or scale of a column has changed: " + remedy,
+                    "Former",
+                    former,
+                    "New",
+                    unit)
+                .with("Field", field);
+          }
+        });
   }
 
   /**

@@ -93,15 +93,14 @@ public record JsonDocuments(
       return;
     }
     var different = new TreeSet<String>();
-    document.forEach(
-        (name, value) -> {
-          boolean isRelation = !collection.field(name).orElseThrow().isStored();
-          int at = collection.indexOf(isRelation ? name + "_id" : name);
-          FieldKind kind = collection.valueKind(collection.fields().get(at));
-          if (stored.isHidden(at) || !ValueNotation.areEqual(kind, value, stored.value(at))) {
-            different.add(name);
-          }
-        });
+    document.forEach((name, value) -> {
+      boolean isRelation = !collection.field(name).orElseThrow().isStored();
+      int at = collection.indexOf(isRelation ? name + "_id" : name);
+      FieldKind kind = collection.valueKind(collection.fields().get(at));
+      if (stored.isHidden(at) || !ValueNotation.areEqual(kind, value, stored.value(at))) {
+        different.add(name);
+      }
+    });
     if (!different.isEmpty()) {
       throw exists.with("Different", String.join(",", different));
     }

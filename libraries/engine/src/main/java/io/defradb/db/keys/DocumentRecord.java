@@ -147,16 +147,15 @@ public final class DocumentRecord {
           .bytes(value);
     }
     write(out.varint(heads.size()), heads);
-    fields.forEach(
-        (number, field) -> {
-          if (field.heads() instanceof ImpliedHead implied
-              && implied.field == number
-              && implied.value.equals(field.value())) {
-            out.varint(2L * implied.version + 1);
-          } else {
-            write(out.varint(2L * field.heads().size()), field.heads());
-          }
-        });
+    fields.forEach((number, field) -> {
+      if (field.heads() instanceof ImpliedHead implied
+          && implied.field == number
+          && implied.value.equals(field.value())) {
+        out.varint(2L * implied.version + 1);
+      } else {
+        write(out.varint(2L * field.heads().size()), field.heads());
+      }
+    });
     byte[] bytes = out.toBytes();
     putSeq(bytes, lastSeq);
     return bytes;

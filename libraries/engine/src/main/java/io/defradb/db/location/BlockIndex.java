@@ -164,16 +164,15 @@ public final class BlockIndex implements AutoCloseable {
 
   private void schedule() {
     if (isScheduled.compareAndSet(false, true)) {
-      background.execute(
-          () -> {
-            isScheduled.set(false);
-            try {
-              pauseUpkeep();
-              upkeep.merge();
-            } catch (DefraException | CancellationException e) {
-              // A writer that needs the memory repeats the step, and receives the exception.
-            }
-          });
+      background.execute(() -> {
+        isScheduled.set(false);
+        try {
+          pauseUpkeep();
+          upkeep.merge();
+        } catch (DefraException | CancellationException e) {
+          // A writer that needs the memory repeats the step, and receives the exception.
+        }
+      });
     }
   }
 

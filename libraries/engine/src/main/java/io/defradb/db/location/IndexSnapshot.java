@@ -69,8 +69,7 @@ public final class IndexSnapshot {
     long hash = IndexEntry.hash(cid);
     return tables.stream().anyMatch(table -> table.find(hash).contains(seq))
         || manifest.current().stream()
-            .anyMatch(
-                run ->
-                    run.base < seq && seq <= run.lastSeq && run.find(snapshot, hash).contains(seq));
+            .anyMatch(run ->
+                run.base < seq && seq <= run.lastSeq && run.find(snapshot, hash).contains(seq));
   }
 }

@@ -103,13 +103,12 @@ public final class LogReader {
   private Optional<LogRecord> previous(long seq) {
     return frame(seq)
         .flatMap(frame -> lastBefore(frame, seq))
-        .or(
-            () -> {
-              var earlier = new KeyRange(LogKeys.seq(0), LogKeys.seq(seq));
-              try (Cursor cursor = snapshot.cursor(LogKeys.ENTRIES, earlier, true)) {
-                return cursor.next() ? lastBefore(decode(cursor), seq) : Optional.empty();
-              }
-            });
+        .or(() -> {
+          var earlier = new KeyRange(LogKeys.seq(0), LogKeys.seq(seq));
+          try (Cursor cursor = snapshot.cursor(LogKeys.ENTRIES, earlier, true)) {
+            return cursor.next() ? lastBefore(decode(cursor), seq) : Optional.empty();
+          }
+        });
   }
 
   private static Optional<LogRecord> lastBefore(Frame frame, long seq) {
@@ -125,11 +124,10 @@ public final class LogReader {
 
   private Optional<LogImage> impliedImage(long seq) {
     return record(seq)
-        .flatMap(
-            record ->
-                seq == record.seq()
-                    ? record.impliedImage()
-                    : record.impliedImage().flatMap(LogImage::ofCreate));
+        .flatMap(record ->
+            seq == record.seq()
+                ? record.impliedImage()
+                : record.impliedImage().flatMap(LogImage::ofCreate));
   }
 
   private Optional<LogImage> storedImage(long seq) {

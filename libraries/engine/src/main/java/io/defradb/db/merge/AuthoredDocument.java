@@ -88,11 +88,10 @@ final class AuthoredDocument {
     boolean isMatch =
         filter
             .predicate()
-            .test(
-                name -> {
-                  tested.add(name);
-                  return value(name);
-                });
+            .test(name -> {
+              tested.add(name);
+              return value(name);
+            });
     boolean isUnknown = isPartial && tested.stream().anyMatch(name -> value(name).isNull());
     return isMatch && !isUnknown && isExact();
   }
@@ -191,13 +190,8 @@ final class AuthoredDocument {
       }
     }
     // Concurrent commits that write the same value can share its block.
-    open.forEach(
-        head ->
-            context
-                .source()
-                .requireBlock(head.cid())
-                .links()
-                .forEach(link -> seen.add(link.cid())));
+    open.forEach(head ->
+        context.source().requireBlock(head.cid()).links().forEach(link -> seen.add(link.cid())));
     found.removeAll(seen);
     unseen = found;
     return found;

@@ -98,9 +98,8 @@ public final class DeferredChanges {
           transaction
               .catalog()
               .activeByName(collection)
-              .map(
-                  version ->
-                      transaction.merger().applyLate(version, field, after, DOCUMENTS_AT_ONCE))
+              .map(version ->
+                  transaction.merger().applyLate(version, field, after, DOCUMENTS_AT_ONCE))
               .orElse(null);
       transaction.commit();
       return last;

@@ -49,10 +49,9 @@ record DocIdVerifier(MergeContext context, CollectionVersion collection) {
     // The kind of a field that this node lacks, or has with another kind, is unknown. Lists with
     // nullable elements are encoded differently in a DocID.
     return Stream.of(FieldKind.JSON, FieldKind.NILLABLE_STRING_ARRAY)
-        .map(
-            unknown ->
-                DocIds.derive(
-                    values, name -> kinds.getOrDefault(name, unknown), collection.collectionId()))
+        .map(unknown ->
+            DocIds.derive(
+                values, name -> kinds.getOrDefault(name, unknown), collection.collectionId()))
         .anyMatch(docId::equals);
   }
 }

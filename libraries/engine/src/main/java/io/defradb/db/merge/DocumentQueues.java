@@ -84,14 +84,13 @@ final class DocumentQueues {
   /** Returns one of several results. Its failure is not wrapped. */
   private static <T> CompletableFuture<T> element(CompletableFuture<List<T>> all, int index) {
     var one = new CompletableFuture<T>();
-    all.whenComplete(
-        (results, failure) -> {
-          if (failure == null) {
-            one.complete(results.get(index));
-          } else {
-            one.completeExceptionally(failure);
-          }
-        });
+    all.whenComplete((results, failure) -> {
+      if (failure == null) {
+        one.complete(results.get(index));
+      } else {
+        one.completeExceptionally(failure);
+      }
+    });
     return one;
   }
 

@@ -86,15 +86,14 @@ public final class MergeQueue {
             .merge(
                 request,
                 sender -> queues.submit(queueKey, () -> transactions.mergeAlone(request, sender)))
-            .whenComplete(
-                (outcome, failure) -> {
-                  if (failure == null) {
-                    result.complete(outcome);
-                  } else {
-                    result.completeExceptionally(
-                        failure instanceof CompletionException ? failure.getCause() : failure);
-                  }
-                });
+            .whenComplete((outcome, failure) -> {
+              if (failure == null) {
+                result.complete(outcome);
+              } else {
+                result.completeExceptionally(
+                    failure instanceof CompletionException ? failure.getCause() : failure);
+              }
+            });
     return result;
   }
 
@@ -127,11 +126,10 @@ public final class MergeQueue {
                 transactions.mergeTogether(
                     group.stream().map(Map.Entry::getValue).toList(), senders));
     return CompletableFuture.allOf(outcomes.toArray(CompletableFuture[]::new))
-        .handle(
-            (done, failure) ->
-                outcomes.stream()
-                    .map(one -> one.exceptionally(busy -> Optional.empty()).join())
-                    .toList());
+        .handle((done, failure) ->
+            outcomes.stream()
+                .map(one -> one.exceptionally(busy -> Optional.empty()).join())
+                .toList());
   }
 
   private static String queueKey(Transaction transaction, MergeRequest request) {
@@ -152,9 +150,8 @@ public final class MergeQueue {
     return catalog
         .activeById(collectionId)
         .or(() -> Optional.ofNullable(catalog.isRemoved(collectionId) ? null : known))
-        .orElseThrow(
-            () ->
-                new DefraException(
-                    ErrorCode.COLLECTION_NOT_FOUND, "collection not found", "CollectionID", id));
+        .orElseThrow(() ->
+            new DefraException(
+                ErrorCode.COLLECTION_NOT_FOUND, "collection not found", "CollectionID", id));
   }
 }

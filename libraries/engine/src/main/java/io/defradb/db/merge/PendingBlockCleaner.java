@@ -127,10 +127,8 @@ final class PendingBlockCleaner {
       }
     }
     try (Transaction transaction = database.begin(Origin.LOCAL)) {
-      wants.forEach(
-          cid ->
-              PendingCommitStore.remove(
-                  transaction.local(), PendingCommit.Reason.BLOCKS, null, cid));
+      wants.forEach(cid ->
+          PendingCommitStore.remove(transaction.local(), PendingCommit.Reason.BLOCKS, null, cid));
       transaction.commit();
     }
   }

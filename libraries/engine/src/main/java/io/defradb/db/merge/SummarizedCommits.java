@@ -100,10 +100,9 @@ final class SummarizedCommits implements OfferedCommits {
             && !commits.isEmpty()
             && commits.stream()
                 .flatMap(commit -> commit.block().links().stream())
-                .allMatch(
-                    link ->
-                        context.source().raw(link.cid()) != null
-                            || context.source().isApplied(link.cid()));
+                .allMatch(link ->
+                    context.source().raw(link.cid()) != null
+                        || context.source().isApplied(link.cid()));
     this.isProven = hasAllValues && !namesBlocks;
     var update = new Delta.Composite(docId, 1, collection.versionId(), Delta.Composite.ACTIVE);
     this.statement =

@@ -75,17 +75,14 @@ record SummarizedState(
 
   private boolean supersedes(SummarizedState other) {
     return other.fields.entrySet().stream()
-        .allMatch(
-            field -> {
-              String name = field.getKey();
-              return other.sums.containsKey(name)
-                  ? sum(name).includes(other.sum(name))
-                  : field.getValue().stream()
-                      .allMatch(
-                          head ->
-                              hasApplied.test(head.cid())
-                                  || (!other.floatCounters.contains(name)
-                                      && head.height() < height(name)));
-            });
+        .allMatch(field -> {
+          String name = field.getKey();
+          return other.sums.containsKey(name)
+              ? sum(name).includes(other.sum(name))
+              : field.getValue().stream()
+                  .allMatch(head ->
+                      hasApplied.test(head.cid())
+                          || (!other.floatCounters.contains(name) && head.height() < height(name)));
+        });
   }
 }

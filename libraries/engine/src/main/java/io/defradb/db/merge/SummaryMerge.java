@@ -167,11 +167,10 @@ final class SummaryMerge {
     Set<DagLink> links =
         commits.stream().flatMap(it -> it.block().links().stream()).collect(Collectors.toSet());
     return theirs.fields().entrySet().stream()
-        .anyMatch(
-            field ->
-                field.getValue().stream()
-                    .filter(head -> head.height() > own.height(field.getKey()))
-                    .anyMatch(head -> !links.contains(new DagLink(field.getKey(), head.cid()))));
+        .anyMatch(field ->
+            field.getValue().stream()
+                .filter(head -> head.height() > own.height(field.getKey()))
+                .anyMatch(head -> !links.contains(new DagLink(field.getKey(), head.cid()))));
   }
 
   private Set<Cid> missingKeys(Set<Cid> fetched) {
@@ -221,15 +220,14 @@ final class SummaryMerge {
     Map<String, CounterSum> sums = new TreeMap<>();
     summary
         .fields()
-        .forEach(
-            (name, field) -> {
-              CollectionField known = collection.field(name).orElseThrow(() -> lacksField(name));
-              field.heads().forEach(head -> blocks.requireField(name, delta(head)));
-              fields.put(name, field.heads().stream().map(this::head).toList());
-              if (CounterSums.isSummed(known)) {
-                sums.put(name, open(field));
-              }
-            });
+        .forEach((name, field) -> {
+          CollectionField known = collection.field(name).orElseThrow(() -> lacksField(name));
+          field.heads().forEach(head -> blocks.requireField(name, delta(head)));
+          fields.put(name, field.heads().stream().map(this::head).toList());
+          if (CounterSums.isSummed(known)) {
+            sums.put(name, open(field));
+          }
+        });
     List<Head> heads = summary.heads().stream().map(this::head).toList();
     return new SummarizedState(
         summary.isCut(),
@@ -296,24 +294,21 @@ final class SummaryMerge {
                     (Head head) -> SummarizedHeads.isDelete(source.requireBlock(head.cid())))
                 .thenComparingLong(Head::height)
                 .thenComparing(Head::cid))
-        .filter(
-            head -> {
-              Block commit = source.requireBlock(head.cid());
-              if (!(commit.delta() instanceof Delta.Composite delta
-                  && delta.docId().equals(docId))) {
-                throw MergeSource.fault("a summary names a commit of another document");
-              }
-              return !source.isApplied(head.cid())
-                  && (own.heads().isEmpty()
-                      || heads.contains(head)
-                      || descendants.contains(head.cid())
-                      || commit.links().stream().anyMatch(link -> isNeeded(link, own)));
-            })
-        .map(
-            head -> {
-              Block commit = source.requireBlock(head.cid());
-              return new PlannedCommit(context, head.cid(), commit, collections.of(commit));
-            })
+        .filter(head -> {
+          Block commit = source.requireBlock(head.cid());
+          if (!(commit.delta() instanceof Delta.Composite delta && delta.docId().equals(docId))) {
+            throw MergeSource.fault("a summary names a commit of another document");
+          }
+          return !source.isApplied(head.cid())
+              && (own.heads().isEmpty()
+                  || heads.contains(head)
+                  || descendants.contains(head.cid())
+                  || commit.links().stream().anyMatch(link -> isNeeded(link, own)));
+        })
+        .map(head -> {
+          Block commit = source.requireBlock(head.cid());
+          return new PlannedCommit(context, head.cid(), commit, collections.of(commit));
+        })
         .toList();
   }
 
@@ -332,25 +327,24 @@ final class SummaryMerge {
     Map<String, CounterSum> sums = new TreeMap<>(own.sums());
     theirs
         .sums()
-        .forEach(
-            (name, their) -> {
-              CounterSum before = own.sum(name);
-              CounterSum merged = before.merge(their);
-              // A counter that only grows rejects a smaller total, as it does a negative increment.
-              Counter.add(
-                  collection.field(name).orElseThrow().crdt(),
-                  FieldKind.INT,
-                  Value.NULL,
-                  new Value.Int(merged.total() - before.total()));
-              boolean mayHaveForked =
-                  before.differsInSigner(their)
-                      && !own.includes(theirs, name)
-                      && !theirs.includes(own, name);
-              if ((mayHaveForked || !before.mergesExactly(their)) && !continues(own, name, their)) {
-                onInexact.run();
-              }
-              sums.put(name, merged);
-            });
+        .forEach((name, their) -> {
+          CounterSum before = own.sum(name);
+          CounterSum merged = before.merge(their);
+          // A counter that only grows rejects a smaller total, as it does a negative increment.
+          Counter.add(
+              collection.field(name).orElseThrow().crdt(),
+              FieldKind.INT,
+              Value.NULL,
+              new Value.Int(merged.total() - before.total()));
+          boolean mayHaveForked =
+              before.differsInSigner(their)
+                  && !own.includes(theirs, name)
+                  && !theirs.includes(own, name);
+          if ((mayHaveForked || !before.mergesExactly(their)) && !continues(own, name, their)) {
+            onInexact.run();
+          }
+          sums.put(name, merged);
+        });
     return sums;
   }
 
@@ -362,12 +356,8 @@ final class SummaryMerge {
 
   private boolean isFromSender(List<Head> heads) {
     return heads.stream()
-        .allMatch(
-            head ->
-                reader
-                    .entry(head.cid())
-                    .filter(it -> it.origin().equals(target.origin()))
-                    .isPresent());
+        .allMatch(head ->
+            reader.entry(head.cid()).filter(it -> it.origin().equals(target.origin())).isPresent());
   }
 
   /** Applies the commits. The counters get their totals with the last one that is no deletion. */
@@ -400,21 +390,19 @@ final class SummaryMerge {
   /** Returns the names of the counters that have changed. */
   private List<String> setTotals(Map<String, CounterSum> sums) {
     List<String> changed = new ArrayList<>();
-    sums.forEach(
-        (name, sum) -> {
-          DocumentRecord.Field field = record.fields().get(number(name));
-          if (field == null) {
-            throw MergeSource.fault("a summary lacks the commit of a counter");
-          }
-          Bytes total = Bytes.wrap(ValueCbor.encode(FieldKind.INT, new Value.Int(sum.total())));
-          if (!total.equals(field.value())) {
-            record
-                .fields()
-                .put(
-                    number(name), new DocumentRecord.Field(total, field.priority(), field.heads()));
-            changed.add(name);
-          }
-        });
+    sums.forEach((name, sum) -> {
+      DocumentRecord.Field field = record.fields().get(number(name));
+      if (field == null) {
+        throw MergeSource.fault("a summary lacks the commit of a counter");
+      }
+      Bytes total = Bytes.wrap(ValueCbor.encode(FieldKind.INT, new Value.Int(sum.total())));
+      if (!total.equals(field.value())) {
+        record
+            .fields()
+            .put(number(name), new DocumentRecord.Field(total, field.priority(), field.heads()));
+        changed.add(name);
+      }
+    });
     return changed;
   }
 
@@ -461,22 +449,20 @@ final class SummaryMerge {
     theirs.heads().forEach(head -> included.put(head.cid(), head.height()));
     theirs
         .fields()
-        .forEach(
-            (name, heads) -> {
-              if (!floatCounters.contains(name)) {
-                horizon.merge(name, theirs.height(name), Math::max);
-                heads.forEach(head -> included.put(head.cid(), head.height()));
-              }
-            });
+        .forEach((name, heads) -> {
+          if (!floatCounters.contains(name)) {
+            horizon.merge(name, theirs.height(name), Math::max);
+            heads.forEach(head -> included.put(head.cid(), head.height()));
+          }
+        });
     theirs.sums().values().forEach(sum -> included.putAll(sum.singleBlocks()));
     // The summary may include blocks that were new. Without a cut, all are from an earlier copy.
     markers.deleteFingerprints(height -> before == null || height == DocumentMarkers.NEW);
-    included.forEach(
-        (cid, height) -> {
-          if (height > 0 && height <= HEIGHT_MAX && !source.isApplied(cid)) {
-            markers.putFingerprint(cid, height);
-          }
-        });
+    included.forEach((cid, height) -> {
+      if (height > 0 && height <= HEIGHT_MAX && !source.isApplied(cid)) {
+        markers.putFingerprint(cid, height);
+      }
+    });
     // Another first entry makes the verdicts void that a keeper is about to give.
     long firstSeq = before == null ? record.lastSeq() : before.firstSeq() + 1;
     markers.put(

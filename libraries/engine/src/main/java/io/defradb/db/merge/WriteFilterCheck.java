@@ -100,10 +100,9 @@ final class WriteFilterCheck {
             && authored.matches(
                 filter,
                 commit.heads().stream()
-                    .allMatch(
-                        cid ->
-                            context.source().pruned().cutHeight(cid) <= 0
-                                && beginsKeyedCreate(block(cid)))))
+                    .allMatch(cid ->
+                        context.source().pruned().cutHeight(cid) <= 0
+                            && beginsKeyedCreate(block(cid)))))
         || (!authored.isExact() && filter.hasMatched().test(docId));
   }
 

@@ -80,13 +80,12 @@ final class LoadedChanges implements Slices.Changes {
         order.id(),
         any -> {
           Map<Integer, List<LogEntry>> byTag = new HashMap<>();
-          entries.forEach(
-              entry ->
-                  tags.forEach(
-                      order,
-                      entry,
-                      isCreation(entry),
-                      tag -> byTag.computeIfAbsent(tag, absent -> new ArrayList<>(2)).add(entry)));
+          entries.forEach(entry ->
+              tags.forEach(
+                  order,
+                  entry,
+                  isCreation(entry),
+                  tag -> byTag.computeIfAbsent(tag, absent -> new ArrayList<>(2)).add(entry)));
           return byTag;
         });
   }

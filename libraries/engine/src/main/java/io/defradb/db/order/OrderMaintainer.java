@@ -150,24 +150,22 @@ public final class OrderMaintainer {
             .add(new OrderUpdate<>(open, definition, manifest.runs(), check));
       }
     }
-    bySeq.forEach(
-        (since, updates) -> {
-          if (collector(snapshot, updates).addChanges(since, catalog)) {
-            updates.forEach(update -> update.publish(now));
-          } else {
-            updates.forEach(OrderUpdate::discard);
-            updates.forEach(update -> missing.add(update.definition()));
-          }
-        });
+    bySeq.forEach((since, updates) -> {
+      if (collector(snapshot, updates).addChanges(since, catalog)) {
+        updates.forEach(update -> update.publish(now));
+      } else {
+        updates.forEach(OrderUpdate::discard);
+        updates.forEach(update -> missing.add(update.definition()));
+      }
+    });
     missing.stream()
         .map(definition -> new OrderUpdate<>(open, definition, List.of(), check))
         .collect(Collectors.groupingBy(update -> update.definition().collection()))
-        .forEach(
-            (collection, updates) -> {
-              removed.remove(collection);
-              collector(snapshot, updates).addDocuments(collection);
-              updates.forEach(update -> update.publish(now));
-            });
+        .forEach((collection, updates) -> {
+          removed.remove(collection);
+          collector(snapshot, updates).addDocuments(collection);
+          updates.forEach(update -> update.publish(now));
+        });
   }
 
   /**

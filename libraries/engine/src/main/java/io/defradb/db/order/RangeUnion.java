@@ -32,10 +32,9 @@ final class RangeUnion {
 
     static long size(List<Range> ranges) {
       return ranges.stream()
-          .flatMapToLong(
-              range ->
-                  range.lists.stream()
-                      .mapToLong(list -> Math.max(0, list.rank(range.to) - list.rank(range.from))))
+          .flatMapToLong(range ->
+              range.lists.stream()
+                  .mapToLong(list -> Math.max(0, list.rank(range.to) - list.rank(range.from))))
           .sum();
     }
   }

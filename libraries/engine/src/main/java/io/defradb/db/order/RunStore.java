@@ -109,14 +109,12 @@ final class RunStore {
 
   /** Deletes all other orders. */
   void retain(Set<String> orderIds) {
-    manifests.forEach(
-        (id, manifest) -> {
-          if (!orderIds.contains(id)) {
-            write(
-                new WriteBatch().delete(ColumnFamilies.LOCAL, OrderKeys.manifest(id)),
-                manifest.runs());
-          }
-        });
+    manifests.forEach((id, manifest) -> {
+      if (!orderIds.contains(id)) {
+        write(
+            new WriteBatch().delete(ColumnFamilies.LOCAL, OrderKeys.manifest(id)), manifest.runs());
+      }
+    });
     manifests.keySet().retainAll(orderIds);
   }
 

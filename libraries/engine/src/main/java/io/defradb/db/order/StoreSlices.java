@@ -71,16 +71,14 @@ public final class StoreSlices implements Slices {
     List<LogOrder.Search> searches = new ArrayList<>(1);
     partition
         .required()
-        .forEach(
-            (name, values) ->
-                valueOrder(collection, name)
-                    .ifPresent(
-                        order -> {
-                          List<Integer> tags =
-                              new ArrayList<>(List.of(Tags.UNKNOWN, Tags.of(partition.peerId())));
-                          values.forEach(it -> tags.add(Tags.of(it)));
-                          searches.add(new LogOrder.Search(order, tags));
-                        }));
+        .forEach((name, values) ->
+            valueOrder(collection, name)
+                .ifPresent(order -> {
+                  List<Integer> tags =
+                      new ArrayList<>(List.of(Tags.UNKNOWN, Tags.of(partition.peerId())));
+                  values.forEach(it -> tags.add(Tags.of(it)));
+                  searches.add(new LogOrder.Search(order, tags));
+                }));
     return searches.isEmpty() ? ofCollection(Tags.of(collection.collectionId())) : searches;
   }
 
@@ -95,9 +93,8 @@ public final class StoreSlices implements Slices {
             field,
             any ->
                 Optional.of(collection.indexOf(field))
-                    .filter(
-                        it ->
-                            Slice.Partition.canUse(collection, it) && !isMigrated.test(collection))
+                    .filter(it ->
+                        Slice.Partition.canUse(collection, it) && !isMigrated.test(collection))
                     .map(it -> LogOrder.ofValues(transaction.catalog(), collection, it)));
   }
 
@@ -171,11 +168,10 @@ public final class StoreSlices implements Slices {
     KeyRange keys = DocumentKey.range(shortId, from, to);
     List<Optional<List<RangeUnion.Range>>> found =
         slices.stream()
-            .map(
-                it ->
-                    overlay.isReadOnly() && newest >= orders.limits().logMin()
-                        ? documents(collection, it, keys)
-                        : Optional.<List<RangeUnion.Range>>empty())
+            .map(it ->
+                overlay.isReadOnly() && newest >= orders.limits().logMin()
+                    ? documents(collection, it, keys)
+                    : Optional.<List<RangeUnion.Range>>empty())
             .toList();
     if (found.stream().anyMatch(Optional::isEmpty)) {
       transaction.commits().scanHeads(collection, from, to, visitor);
@@ -236,11 +232,10 @@ public final class StoreSlices implements Slices {
             order.id(),
             any ->
                 Optional.ofNullable(orders.openNow(overlay, transaction.catalog(), order, newest)));
-    return open.map(
-        lists ->
-            values.stream()
-                .map(it -> RangeUnion.Range.ofDocuments(lists, order.first(it), keys))
-                .toList());
+    return open.map(lists ->
+        values.stream()
+            .map(it -> RangeUnion.Range.ofDocuments(lists, order.first(it), keys))
+            .toList());
   }
 
   private Optional<List<SortedEntries>> sentDocuments(LogOrder order) {

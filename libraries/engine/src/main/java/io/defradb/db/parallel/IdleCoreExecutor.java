@@ -69,11 +69,10 @@ public final class IdleCoreExecutor {
 
   /** Has another thread run a part of an admitted scan, unless writes need the cores by then. */
   public void offer(Runnable part) {
-    executor.execute(
-        () -> {
-          if (working.get() < cores - 1) {
-            part.run();
-          }
-        });
+    executor.execute(() -> {
+      if (working.get() < cores - 1) {
+        part.run();
+      }
+    });
   }
 }

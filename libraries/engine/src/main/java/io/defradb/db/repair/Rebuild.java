@@ -238,14 +238,13 @@ public final class Rebuild {
     }
     var json = new JsonWriter().beginObject();
     StoredFields.values(collection, record)
-        .forEach(
-            (name, value) ->
-                json.name(name)
-                    .writeCbor(
-                        StoredFields.kind(collection.field(name).orElseThrow()),
-                        value.unsafeArray(),
-                        0,
-                        value.length()));
+        .forEach((name, value) ->
+            json.name(name)
+                .writeCbor(
+                    StoredFields.kind(collection.field(name).orElseThrow()),
+                    value.unsafeArray(),
+                    0,
+                    value.length()));
     return "; its last values were " + Bytes.wrap(json.endObject().toBytes()).toUtf8();
   }
 
@@ -289,14 +288,13 @@ public final class Rebuild {
             : view.transaction().catalog().active();
     CommitReader commits = view.transaction().commits();
     return candidates.stream()
-        .anyMatch(
-            collection ->
-                LostDocument.isListed(
-                        view.transaction().local(),
-                        collection.collectionId(),
-                        docId == null ? "" : docId.text())
-                    && (docId == null
-                        ? commits.collectionHeads(collection).isEmpty()
-                        : commits.tip(collection, docId).isEmpty()));
+        .anyMatch(collection ->
+            LostDocument.isListed(
+                    view.transaction().local(),
+                    collection.collectionId(),
+                    docId == null ? "" : docId.text())
+                && (docId == null
+                    ? commits.collectionHeads(collection).isEmpty()
+                    : commits.tip(collection, docId).isEmpty()));
   }
 }

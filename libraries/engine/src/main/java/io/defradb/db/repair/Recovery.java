@@ -135,11 +135,10 @@ public final class Recovery {
               onFailure.accept(collection.name() + " " + docId + ": " + failure.getMessage());
             }
           };
-      forEachPage(
-          page ->
-              page.stream()
-                  .filter(lost -> lost.collectionId().equals(collection.collectionId()))
-                  .forEach(lost -> merge.accept(lost.docId(), lost.heads())));
+      forEachPage(page ->
+          page.stream()
+              .filter(lost -> lost.collectionId().equals(collection.collectionId()))
+              .forEach(lost -> merge.accept(lost.docId(), lost.heads())));
       CollectionVersion earlier =
           backup.catalog().activeById(collection.collectionId()).orElse(null);
       if (earlier != null) {

@@ -114,10 +114,8 @@ final class EarlierDocument {
     for (DagLink link : commit.links()) {
       collection
           .field(link.name())
-          .map(
-              field ->
-                  ValueCbor.decode(
-                      StoredFields.kind(field), transaction.merger().value(link.cid())))
+          .map(field ->
+              ValueCbor.decode(StoredFields.kind(field), transaction.merger().value(link.cid())))
           .filter(value -> !value.isNull())
           .ifPresent(value -> undoneCreation.put(link.name(), value));
     }

@@ -45,12 +45,11 @@ final class EarlierTypes {
     transaction
         .catalog()
         .removedUpTo()
-        .forEach(
-            (id, seq) -> {
-              if (seq >= point && seen.add(id)) {
-                irreversible.add("a collection was dropped since then");
-              }
-            });
+        .forEach((id, seq) -> {
+          if (seq >= point && seen.add(id)) {
+            irreversible.add("a collection was dropped since then");
+          }
+        });
   }
 
   private void read(

@@ -164,12 +164,9 @@ public final class RestoredRelationships {
           && !transaction.catalog().isRemoved(collection.collectionId())) {
         changed +=
             before.entrySet().stream()
-                .filter(
-                    it ->
-                        it.getValue().isGranted()
-                            != after
-                                .getOrDefault(it.getKey(), RelationshipState.ABSENT)
-                                .isGranted())
+                .filter(it ->
+                    it.getValue().isGranted()
+                        != after.getOrDefault(it.getKey(), RelationshipState.ABSENT).isGranted())
                 .count();
         rights.put(
             collection,

@@ -192,23 +192,21 @@ public final class Rollback {
   }
 
   private void replace(Collection<EarlierDocument> documents, TreeSet<Long> seqs) {
-    database.remove(
-        removal -> {
-          documents.forEach(document -> document.discard(removal));
-          return true;
-        });
+    database.remove(removal -> {
+      documents.forEach(document -> document.discard(removal));
+      return true;
+    });
     while (!seqs.isEmpty()) {
       long last =
-          database.remove(
-              removal -> {
-                long removed = 0;
-                for (Iterator<Long> next = seqs.iterator();
-                    next.hasNext() && !removal.log().isFull(); ) {
-                  removed = next.next();
-                  removal.log().remove(removed);
-                }
-                return removed;
-              });
+          database.remove(removal -> {
+            long removed = 0;
+            for (Iterator<Long> next = seqs.iterator();
+                next.hasNext() && !removal.log().isFull(); ) {
+              removed = next.next();
+              removal.log().remove(removed);
+            }
+            return removed;
+          });
       seqs.headSet(last, true).clear();
     }
     try (Transaction transaction = database.begin(false)) {
@@ -228,17 +226,15 @@ public final class Rollback {
         if (entry.kind() == LogEntry.Kind.COLLECTION) {
           Cid cid = Objects.requireNonNull(entry.cid());
           EntryCollections.of(transaction.catalog(), transaction.commits(), entry)
-              .ifPresent(
-                  id ->
-                      heads.computeIfPresent(
-                          id, (same, set) -> set.advance(cid, entry.height(), entry.heads())));
+              .ifPresent(id ->
+                  heads.computeIfPresent(
+                      id, (same, set) -> set.advance(cid, entry.height(), entry.heads())));
         }
       }
     }
-    database.remove(
-        removal -> {
-          heads.forEach(removal::resetHeads);
-          return true;
-        });
+    database.remove(removal -> {
+      heads.forEach(removal::resetHeads);
+      return true;
+    });
   }
 }

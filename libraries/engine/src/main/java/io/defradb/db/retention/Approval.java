@@ -134,21 +134,20 @@ final class Approval {
     return transaction
         .documents(Principal.NODE)
         .get(collection, candidate.docId, false)
-        .filter(
-            document -> {
-              Function<String, Value> values = name -> document.value(collection.indexOf(name));
-              Map<String, Value> key = DeclaredKey.of(collection, values);
-              long generation =
-                  Generations.areCounted(collection)
-                          && values.apply(DocumentIdentity.GENERATION) instanceof Value.Int number
-                      ? number.value()
-                      : 0;
-              return key.values().stream().noneMatch(Value::isNull)
-                  && !candidate.docId.equals(
-                      generation == 0
-                          ? DeclaredKey.docId(collection, key)
-                          : Generations.docId(collection, key, generation));
-            })
+        .filter(document -> {
+          Function<String, Value> values = name -> document.value(collection.indexOf(name));
+          Map<String, Value> key = DeclaredKey.of(collection, values);
+          long generation =
+              Generations.areCounted(collection)
+                      && values.apply(DocumentIdentity.GENERATION) instanceof Value.Int number
+                  ? number.value()
+                  : 0;
+          return key.values().stream().noneMatch(Value::isNull)
+              && !candidate.docId.equals(
+                  generation == 0
+                      ? DeclaredKey.docId(collection, key)
+                      : Generations.docId(collection, key, generation));
+        })
         .isPresent();
   }
 
@@ -189,15 +188,14 @@ final class Approval {
     Candidate newest = promised.get(promised.size() - 1);
     asked.add(newest);
     return askKeepers(isPreview)
-        .thenRun(
-            () -> {
-              selection.isPromiseBroken =
-                  newest.outcome instanceof Waiting waiting && !waiting.isBlocking();
-              boolean isKept =
-                  newest.outcome instanceof Confirmed
-                      || (selection.rule == Rule.SIZE && !selection.isPromiseBroken);
-              promised.forEach(each -> each.outcome = isKept ? kept : newest.outcome);
-            });
+        .thenRun(() -> {
+          selection.isPromiseBroken =
+              newest.outcome instanceof Waiting waiting && !waiting.isBlocking();
+          boolean isKept =
+              newest.outcome instanceof Confirmed
+                  || (selection.rule == Rule.SIZE && !selection.isPromiseBroken);
+          promised.forEach(each -> each.outcome = isKept ? kept : newest.outcome);
+        });
   }
 
   private static RetentionPolicy withAllKeepers(RetentionPolicy policy) {
@@ -228,12 +226,11 @@ final class Approval {
                         policy.connector(),
                         isPreview,
                         claims));
-    return responses.thenAccept(
-        all -> {
-          for (int i = 0; i < asked.size(); i++) {
-            asked.get(i).outcome = decide(i, all);
-          }
-        });
+    return responses.thenAccept(all -> {
+      for (int i = 0; i < asked.size(); i++) {
+        asked.get(i).outcome = decide(i, all);
+      }
+    });
   }
 
   private Outcome decide(int index, Map<String, Confirmation> responses) {

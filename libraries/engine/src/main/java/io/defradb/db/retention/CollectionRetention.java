@@ -83,10 +83,9 @@ final class CollectionRetention {
     try {
       policy
           .findMismatch(collection)
-          .ifPresent(
-              mismatch -> {
-                throw new DefraException(ErrorCode.UNSUPPORTED, mismatch);
-              });
+          .ifPresent(mismatch -> {
+            throw new DefraException(ErrorCode.UNSUPPORTED, mismatch);
+          });
       if (!hasBegun) {
         begin(collection, sizes);
         hasBegun = true;
@@ -292,16 +291,14 @@ final class CollectionRetention {
       context
           .peers()
           .confirm(policy, new ConfirmationRequest(collection.collectionId(), "", true, List.of()))
-          .thenAccept(
-              responses -> {
-                isKeeperForgetting =
-                    responses.values().stream().anyMatch(Confirmation::isForgetting);
-                if (!isKeeperForgetting
-                    && responses.values().stream()
-                        .noneMatch(response -> response.blockingReason().isEmpty())) {
-                  probeRound = round + FAILED_PROBE_ROUNDS;
-                }
-              });
+          .thenAccept(responses -> {
+            isKeeperForgetting = responses.values().stream().anyMatch(Confirmation::isForgetting);
+            if (!isKeeperForgetting
+                && responses.values().stream()
+                    .noneMatch(response -> response.blockingReason().isEmpty())) {
+              probeRound = round + FAILED_PROBE_ROUNDS;
+            }
+          });
     }
   }
 }

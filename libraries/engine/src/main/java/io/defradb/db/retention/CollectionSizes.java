@@ -145,17 +145,16 @@ final class CollectionSizes {
     storedChangedBytes = changedBytes;
     context
         .database()
-        .remove(
-            removal -> {
-              for (CollectionVersion collection : collections) {
-                var records = new RetentionRecords(removal.transaction(), collection);
-                records.set(
-                    Figure.SIZE, Math.max(0, bytes.getOrDefault(collection.collectionId(), 0L)));
-                records.set(Figure.SIZE_SEQ, position);
-                records.set(Figure.SIZE_DRIFT, changedBytes);
-                records.set(Figure.SIZE_REMOVED_AT, records.get(Figure.REMOVED_AT));
-              }
-              return true;
-            });
+        .remove(removal -> {
+          for (CollectionVersion collection : collections) {
+            var records = new RetentionRecords(removal.transaction(), collection);
+            records.set(
+                Figure.SIZE, Math.max(0, bytes.getOrDefault(collection.collectionId(), 0L)));
+            records.set(Figure.SIZE_SEQ, position);
+            records.set(Figure.SIZE_DRIFT, changedBytes);
+            records.set(Figure.SIZE_REMOVED_AT, records.get(Figure.REMOVED_AT));
+          }
+          return true;
+        });
   }
 }

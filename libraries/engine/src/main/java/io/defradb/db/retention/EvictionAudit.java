@@ -261,14 +261,13 @@ public final class EvictionAudit {
    */
   public void record(List<Claim> claims, Set<Claim> lacking, boolean isFinal) {
     Map<DocId, Custody> result =
-        ConflictRetry.OWN.run(
-            () -> {
-              try (Transaction transaction = database.begin(false)) {
-                Map<DocId, Custody> stored = store(transaction, claims, lacking, isFinal);
-                transaction.commit();
-                return stored;
-              }
-            });
+        ConflictRetry.OWN.run(() -> {
+          try (Transaction transaction = database.begin(false)) {
+            Map<DocId, Custody> stored = store(transaction, claims, lacking, isFinal);
+            transaction.commit();
+            return stored;
+          }
+        });
     if (!Collections.disjoint(witnesses, lacking)) {
       isWitnessLost = isFinal;
       isWitnessOpen = !isFinal;
@@ -286,13 +285,12 @@ public final class EvictionAudit {
         isOldestLost = result.getOrDefault(oldest, unmarked) == Custody.LOST;
       }
     }
-    result.forEach(
-        (docId, custody) -> {
-          missing += custody == Custody.KEPT || custody == Custody.LEFT ? 0 : 1;
-          if (custody == Custody.UNCONFIRMED && unconfirmed++ < NoticeStore.NAMED_MAX) {
-            samples.add(docId);
-          }
-        });
+    result.forEach((docId, custody) -> {
+      missing += custody == Custody.KEPT || custody == Custody.LEFT ? 0 : 1;
+      if (custody == Custody.UNCONFIRMED && unconfirmed++ < NoticeStore.NAMED_MAX) {
+        samples.add(docId);
+      }
+    });
   }
 
   private Map<DocId, Custody> store(
@@ -327,12 +325,11 @@ public final class EvictionAudit {
     account.add(Notice.KEEPER_LOST, collection.name(), lost);
     if (!lost.isEmpty()) {
       new RetentionRecords(transaction, collection).add(Figure.MISSING_DOCUMENTS, lost.size());
-      transaction.afterCommit(
-          () ->
-              LOG.atError()
-                  .addKeyValue("Collection", collection.name())
-                  .addKeyValue("Count", lost.size())
-                  .log("No keeper has documents that this node has evicted"));
+      transaction.afterCommit(() ->
+          LOG.atError()
+              .addKeyValue("Collection", collection.name())
+              .addKeyValue("Count", lost.size())
+              .log("No keeper has documents that this node has evicted"));
     }
     return result;
   }

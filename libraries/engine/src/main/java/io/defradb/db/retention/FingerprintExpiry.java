@@ -121,9 +121,8 @@ record FingerprintExpiry(RetentionContext context, CollectionVersion collection)
     for (CommitReader.FieldHeads field : commits.heads(docId).orElseThrow().fields()) {
       long highest =
           field.heads().stream()
-              .mapToLong(
-                  head ->
-                      commits.block(head).map(it -> it.delta().priority()).orElse(Long.MAX_VALUE))
+              .mapToLong(head ->
+                  commits.block(head).map(it -> it.delta().priority()).orElse(Long.MAX_VALUE))
               .max()
               .orElse(Long.MAX_VALUE);
       heights.put(field.fieldName(), Math.min(heightMax, highest - 1));

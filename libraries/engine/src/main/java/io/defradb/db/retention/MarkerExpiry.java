@@ -171,11 +171,10 @@ record MarkerExpiry(RetentionContext context, CollectionVersion collection) {
   private void setCount(Kind kind, long count) {
     context
         .database()
-        .remove(
-            removal -> {
-              new RetentionRecords(removal.transaction(), collection).set(kind.count, count);
-              return true;
-            });
+        .remove(removal -> {
+          new RetentionRecords(removal.transaction(), collection).set(kind.count, count);
+          return true;
+        });
   }
 
   /** Takes part in the deletion of some markers, the newest of which has a time. */
@@ -200,29 +199,28 @@ record MarkerExpiry(RetentionContext context, CollectionVersion collection) {
   private int deletePage(List<DocId> page, Predicate<Eviction> isExpired, PageListener listener) {
     return context
         .database()
-        .remove(
-            removal -> {
-              Set<DocId> expired = new HashSet<>();
-              long until = 0;
-              int deleted = 0;
-              for (DocId docId : page) {
-                DocumentMarkers markers =
-                    removal.transaction().markers().of(collection.collectionId(), docId);
-                Eviction marker = markers.eviction();
-                if (marker != null && isExpired.test(marker)) {
-                  markers.delete(MarkerIndex.EVICTION);
-                  expired.add(docId);
-                  deleted += marker.units();
-                  until = Math.max(until, marker.epochSecond());
-                }
-              }
-              if (deleted > 0) {
-                removal.noteDigestChange();
-                raise(removal, Figure.UNMARKED_UNTIL, until);
-                listener.deleted(removal, expired, until);
-              }
-              return deleted;
-            });
+        .remove(removal -> {
+          Set<DocId> expired = new HashSet<>();
+          long until = 0;
+          int deleted = 0;
+          for (DocId docId : page) {
+            DocumentMarkers markers =
+                removal.transaction().markers().of(collection.collectionId(), docId);
+            Eviction marker = markers.eviction();
+            if (marker != null && isExpired.test(marker)) {
+              markers.delete(MarkerIndex.EVICTION);
+              expired.add(docId);
+              deleted += marker.units();
+              until = Math.max(until, marker.epochSecond());
+            }
+          }
+          if (deleted > 0) {
+            removal.noteDigestChange();
+            raise(removal, Figure.UNMARKED_UNTIL, until);
+            listener.deleted(removal, expired, until);
+          }
+          return deleted;
+        });
   }
 
   private void raise(Removal removal, Figure time, long epochSecond) {

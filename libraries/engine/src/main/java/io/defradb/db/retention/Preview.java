@@ -118,12 +118,11 @@ final class Preview {
                 policy, new ConfirmationRequest(collection.collectionId(), "", true, List.of()))
             .toCompletableFuture()
             .join();
-    responses.forEach(
-        (keeper, response) -> {
-          if (!response.blockingReason().isEmpty()) {
-            problems.add("the keeper " + keeper + ": " + response.blockingReason());
-          }
-        });
+    responses.forEach((keeper, response) -> {
+      if (!response.blockingReason().isEmpty()) {
+        problems.add("the keeper " + keeper + ": " + response.blockingReason());
+      }
+    });
   }
 
   private void countAll(long size) {
@@ -159,9 +158,8 @@ final class Preview {
       selection
           .candidates
           .values()
-          .removeIf(
-              candidate ->
-                  counted.contains(candidate.seqs.get(0)) || counted.contains(candidate.tip.seq()));
+          .removeIf(candidate ->
+              counted.contains(candidate.seqs.get(0)) || counted.contains(candidate.tip.seq()));
       new Approval(context, transaction, selection).ask(true).toCompletableFuture().join();
       selection.candidates.values().forEach(this::add);
       uncutCounters.addAll(selection.uncutCounters);

@@ -116,23 +116,22 @@ public final class Retention {
    * errors of category INVALID.
    */
   public void set(String collection, @Nullable RetentionPolicy policy) {
-    ConflictRetry.OWN.execute(
-        () -> {
-          try (Transaction transaction = context.database().begin(false)) {
-            CollectionVersion version = transaction.catalog().requireByName(collection);
-            if (policy != null) {
-              validate(transaction, version, policy);
-            }
-            var records = new RetentionRecords(transaction, version);
-            if (!Objects.equals(policy, records.policy())) {
-              records.setTime(RetentionRecords.Figure.POLICY_SET_AT, context.clock().instant());
-            }
-            records.setPolicy(policy);
-            transaction.afterCommit(
-                () -> context.database().sizeLimits().clear(version.collectionId()));
-            transaction.commit();
-          }
-        });
+    ConflictRetry.OWN.execute(() -> {
+      try (Transaction transaction = context.database().begin(false)) {
+        CollectionVersion version = transaction.catalog().requireByName(collection);
+        if (policy != null) {
+          validate(transaction, version, policy);
+        }
+        var records = new RetentionRecords(transaction, version);
+        if (!Objects.equals(policy, records.policy())) {
+          records.setTime(RetentionRecords.Figure.POLICY_SET_AT, context.clock().instant());
+        }
+        records.setPolicy(policy);
+        transaction.afterCommit(
+            () -> context.database().sizeLimits().clear(version.collectionId()));
+        transaction.commit();
+      }
+    });
     isIdle = false;
     busyRound = rounds.get();
     wake.run();
@@ -168,12 +167,11 @@ public final class Retention {
                 .catalog()
                 .activeByName(collection)
                 .map(version -> new RetentionRecords(transaction, version))
-                .ifPresent(
-                    records -> {
-                      records.noteMove(keepers, hubs, now);
-                      records.replaceKeepers(keepers, awaited);
-                      records.setReadable(readable, now);
-                    }));
+                .ifPresent(records -> {
+                  records.noteMove(keepers, hubs, now);
+                  records.replaceKeepers(keepers, awaited);
+                  records.setReadable(readable, now);
+                }));
     context.peers().audit();
   }
 
@@ -185,14 +183,13 @@ public final class Retention {
             transaction
                 .catalog()
                 .activeByName(collection)
-                .ifPresent(
-                    version -> {
-                      var records = new RetentionRecords(transaction, version);
-                      HubExpiry expiry = records.hubExpiry();
-                      if (expiry.setAge(age, context.clock().instant().getEpochSecond())) {
-                        records.setHubExpiry(expiry);
-                      }
-                    }));
+                .ifPresent(version -> {
+                  var records = new RetentionRecords(transaction, version);
+                  HubExpiry expiry = records.hubExpiry();
+                  if (expiry.setAge(age, context.clock().instant().getEpochSecond())) {
+                    records.setHubExpiry(expiry);
+                  }
+                }));
   }
 
   /**
@@ -202,24 +199,23 @@ public final class Retention {
   public List<DocId> releaseLost(CollectionVersion collection, List<DocId> docIds) {
     return context
         .database()
-        .remove(
-            removal -> {
-              List<DocId> released = new ArrayList<>();
-              for (DocId docId : docIds) {
-                DocumentMarkers markers =
-                    removal.transaction().markers().of(collection.collectionId(), docId);
-                Eviction marker = markers.eviction();
-                if (marker != null
-                    && marker.isUnobtainable()
-                    && marker.state() != Eviction.State.CLEARING) {
-                  markers.delete(MarkerIndex.EVICTION);
-                  new ReleasedLosses(removal.transaction(), collection).add(docId, marker);
-                  removal.noteDigestChange();
-                  released.add(docId);
-                }
-              }
-              return released;
-            });
+        .remove(removal -> {
+          List<DocId> released = new ArrayList<>();
+          for (DocId docId : docIds) {
+            DocumentMarkers markers =
+                removal.transaction().markers().of(collection.collectionId(), docId);
+            Eviction marker = markers.eviction();
+            if (marker != null
+                && marker.isUnobtainable()
+                && marker.state() != Eviction.State.CLEARING) {
+              markers.delete(MarkerIndex.EVICTION);
+              new ReleasedLosses(removal.transaction(), collection).add(docId, marker);
+              removal.noteDigestChange();
+              released.add(docId);
+            }
+          }
+          return released;
+        });
   }
 
   /**
@@ -315,10 +311,9 @@ public final class Retention {
   public List<RetentionSummary> summaries() {
     try (Transaction transaction = context.database().begin(true)) {
       return readPolicies(transaction).entrySet().stream()
-          .map(
-              it ->
-                  RetentionSummary.read(
-                      context, transaction, it.getKey(), it.getValue(), sizes.get(it.getKey())))
+          .map(it ->
+              RetentionSummary.read(
+                  context, transaction, it.getKey(), it.getValue(), sizes.get(it.getKey())))
           .toList();
     }
   }
@@ -376,12 +371,11 @@ public final class Retention {
       retain(policies, transaction.catalog().generation());
     }
     Map<CollectionVersion, Long> limits = new LinkedHashMap<>();
-    policies.forEach(
-        (collection, policy) -> {
-          if (policy.maxBytes() > 0) {
-            limits.put(collection, policy.maxBytes());
-          }
-        });
+    policies.forEach((collection, policy) -> {
+      if (policy.maxBytes() > 0) {
+        limits.put(collection, policy.maxBytes());
+      }
+    });
     long round = rounds.get();
     sizes.update(limits, round);
     boolean isMore = false;
@@ -397,15 +391,14 @@ public final class Retention {
   private void retain(Map<CollectionVersion, RetentionPolicy> policies, long newGeneration) {
     Map<String, CollectionRetention> before = new HashMap<>(enforced);
     enforced.clear();
-    policies.forEach(
-        (collection, policy) -> {
-          CollectionRetention known = before.remove(collection.collectionId());
-          if (known == null || !known.policy.equals(policy) || newGeneration != generation) {
-            known = new CollectionRetention(context, policy, wake);
-            sizes.invalidate();
-          }
-          enforced.put(collection.collectionId(), known);
-        });
+    policies.forEach((collection, policy) -> {
+      CollectionRetention known = before.remove(collection.collectionId());
+      if (known == null || !known.policy.equals(policy) || newGeneration != generation) {
+        known = new CollectionRetention(context, policy, wake);
+        sizes.invalidate();
+      }
+      enforced.put(collection.collectionId(), known);
+    });
     before.keySet().forEach(context.database().sizeLimits()::clear);
     generation = newGeneration;
   }

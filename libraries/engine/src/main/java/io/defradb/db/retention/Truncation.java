@@ -67,10 +67,8 @@ record Truncation(RetentionContext context, CollectionVersion collection) {
       hasMore =
           context
               .database()
-              .remove(
-                  removal ->
-                      new VersionEntries(removal.transaction().local(), shortId)
-                          .forgetDeletes(PAGE));
+              .remove(removal ->
+                  new VersionEntries(removal.transaction().local(), shortId).forgetDeletes(PAGE));
     }
   }
 

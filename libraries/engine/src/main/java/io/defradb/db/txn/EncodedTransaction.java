@@ -51,9 +51,8 @@ final class EncodedTransaction {
     Map<ColumnFamily, TreeMap<byte[], Overlay.Change>> writes = transaction.overlay().writes();
     putSeqs(transaction.ownCommits().all(), writes.get(ColumnFamilies.STATE), firstSeq);
     commits.addTo(batch::put, firstSeq);
-    writes.forEach(
-        (columnFamily, changes) ->
-            changes.forEach((key, change) -> add(batch, columnFamily, key, change)));
+    writes.forEach((columnFamily, changes) ->
+        changes.forEach((key, change) -> add(batch, columnFamily, key, change)));
     TransactionCatalog catalog = transaction.ownCatalog();
     catalog
         .endRemoved(firstSeq - 1)

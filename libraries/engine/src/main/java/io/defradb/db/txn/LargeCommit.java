@@ -102,19 +102,17 @@ final class LargeCommit {
     write.add(ColumnFamilies.SYSTEM, new MapChanges(catalog.endRemoved(first - 1)));
     var numbering = new SequenceRenumbering(first, fixedFrom, count - movable, movable);
     movableBlocks.forEach(block -> blockIndex.add(block.cid(), numbering.real(block.seq())));
-    rest.forEach(
-        (columnFamily, changes) -> {
-          var numbered = new TreeMap<byte[], Overlay.Change>(Arrays::compareUnsigned);
-          changes.forEach(
-              (key, change) -> {
-                byte[] value = Objects.requireNonNull(change.value());
-                long number = numbering.real(number(columnFamily, key, value));
-                numbered.put(
-                    numberedKey(columnFamily, key, number),
-                    new Overlay.Change(numberedValue(columnFamily, value, number)));
-              });
-          write.add(columnFamily, new MapChanges(numbered));
-        });
+    rest.forEach((columnFamily, changes) -> {
+      var numbered = new TreeMap<byte[], Overlay.Change>(Arrays::compareUnsigned);
+      changes.forEach((key, change) -> {
+        byte[] value = Objects.requireNonNull(change.value());
+        long number = numbering.real(number(columnFamily, key, value));
+        numbered.put(
+            numberedKey(columnFamily, key, number),
+            new Overlay.Change(numberedValue(columnFamily, value, number)));
+      });
+      write.add(columnFamily, new MapChanges(numbered));
+    });
   }
 
   /** Returns the provisional sequence number in a change's key or value, or {@code NO_NUMBER}. */

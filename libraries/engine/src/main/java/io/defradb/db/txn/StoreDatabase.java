@@ -134,19 +134,18 @@ public final class StoreDatabase implements Database {
    */
   public <T> T remove(Function<Removal, T> work) {
     synchronized (removalLock) {
-      return ConflictRetry.OWN.run(
-          () -> {
-            try (StoreTransaction transaction = begin(false, Origin.LOCAL)) {
-              Removal removal = transaction.beginRemoval();
-              T result = work.apply(removal);
-              removal.finish();
-              orders().duringRemoval(transaction::commit, this::lastSeq);
-              if (!removal.log().seqs().isEmpty()) {
-                blockCache = new BlockCache();
-              }
-              return result;
-            }
-          });
+      return ConflictRetry.OWN.run(() -> {
+        try (StoreTransaction transaction = begin(false, Origin.LOCAL)) {
+          Removal removal = transaction.beginRemoval();
+          T result = work.apply(removal);
+          removal.finish();
+          orders().duringRemoval(transaction::commit, this::lastSeq);
+          if (!removal.log().seqs().isEmpty()) {
+            blockCache = new BlockCache();
+          }
+          return result;
+        }
+      });
     }
   }
 
@@ -405,9 +404,8 @@ public final class StoreDatabase implements Database {
     Catalog catalog = transaction.ownCatalog();
     transaction.ownCatalog().changedVersions().stream()
         .sorted(
-            Comparator.comparing(
-                    (String id) ->
-                        catalog.byVersionId(id).filter(CollectionVersion::isActive).isPresent())
+            Comparator.comparing((String id) ->
+                    catalog.byVersionId(id).filter(CollectionVersion::isActive).isPresent())
                 .thenComparing(Comparator.naturalOrder()))
         .forEach(versionId -> transaction.noteSchema(versionId, LogEntry.Op.UPDATE));
   }

@@ -471,16 +471,15 @@ final class StoreTransaction implements Transaction {
       CollectionVersion collection, DocId docId, @Nullable RelationshipChange change) {
     reader
         .tip(collection, docId) // a document can be registered without being stored on this node
-        .map(
-            tip ->
-                LogEntry.ofAccess(
-                    docId,
-                    collection.versionId(),
-                    tip.height(),
-                    tip.heads(),
-                    database.settings().clock().instant(),
-                    origin,
-                    change))
+        .map(tip ->
+            LogEntry.ofAccess(
+                docId,
+                collection.versionId(),
+                tip.height(),
+                tip.heads(),
+                database.settings().clock().instant(),
+                origin,
+                change))
         .ifPresentOrElse(
             entry -> commits.add(Commit.ofEntry(entry)), () -> noteUnlogged(collection, docId));
   }

@@ -49,12 +49,8 @@ final class EntryChecks {
       }
     }
     return record.entries().stream()
-        .flatMap(
-            entry ->
-                view
-                    .collectionOf(entry)
-                    .flatMap(owner -> effect(view, blocks, owner, entry))
-                    .stream())
+        .flatMap(entry ->
+            view.collectionOf(entry).flatMap(owner -> effect(view, blocks, owner, entry)).stream())
         .findFirst();
   }
 
@@ -133,10 +129,8 @@ final class EntryChecks {
     IndexEntries entries = view.indexEntries(collection);
     return entries.of(docId, record).stream()
         .map(Bytes::unsafeArray)
-        .filter(
-            entry ->
-                entries.isMaintained(entry)
-                    && view.overlay().get(ColumnFamilies.INDEX, entry) == null)
+        .filter(entry ->
+            entries.isMaintained(entry) && view.overlay().get(ColumnFamilies.INDEX, entry) == null)
         .findFirst()
         .map(entry -> Finding.of(Finding.Kind.INDEX, collection, docId, "an index lacks it"))
         .or(() -> brokenRule(view, collection, docId, record));

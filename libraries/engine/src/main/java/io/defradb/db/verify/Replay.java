@@ -188,12 +188,11 @@ public final class Replay {
         && !withoutKey.contains(field.name())
         && !(isCut && field.crdt().isCounter())
         && versions.stream()
-            .allMatch(
-                version ->
-                    version.indexOf(field.name()) < 0
-                        || (StoredFields.number(version, field.name()) == number(field)
-                            && StoredFields.kind(version.field(field.name()).orElseThrow())
-                                == StoredFields.kind(field)));
+            .allMatch(version ->
+                version.indexOf(field.name()) < 0
+                    || (StoredFields.number(version, field.name()) == number(field)
+                        && StoredFields.kind(version.field(field.name()).orElseThrow())
+                            == StoredFields.kind(field)));
   }
 
   /**
@@ -207,12 +206,11 @@ public final class Replay {
             .collect(Collectors.toSet());
     stored
         .fields()
-        .forEach(
-            (number, field) -> {
-              if (!determined.contains(number)) {
-                replayed.fields().put(number, field);
-              }
-            });
+        .forEach((number, field) -> {
+          if (!determined.contains(number)) {
+            replayed.fields().put(number, field);
+          }
+        });
     if (isCut && stored.isDeleted()) {
       replayed.setStatus(stored.status());
     }

@@ -124,20 +124,18 @@ final class DocumentChange {
     Map<Integer, Bytes> values = new HashMap<>();
     byPlace.forEach((place, value) -> values.put(collection.fieldNumber(place), value));
     Map<Integer, DocumentRecord.Field> fields = applier.state().record().fields();
-    fields.replaceAll(
-        (number, field) ->
-            values.containsKey(number)
-                ? field
-                : new DocumentRecord.Field(ValueCbor.NULL, field.priority(), field.heads()));
-    values.forEach(
-        (number, value) -> {
-          DocumentRecord.Field old = fields.get(number);
-          fields.put(
-              number,
-              old == null
-                  ? new DocumentRecord.Field(value, 0, List.of())
-                  : new DocumentRecord.Field(value, old.priority(), old.heads()));
-        });
+    fields.replaceAll((number, field) ->
+        values.containsKey(number)
+            ? field
+            : new DocumentRecord.Field(ValueCbor.NULL, field.priority(), field.heads()));
+    values.forEach((number, value) -> {
+      DocumentRecord.Field old = fields.get(number);
+      fields.put(
+          number,
+          old == null
+              ? new DocumentRecord.Field(value, 0, List.of())
+              : new DocumentRecord.Field(value, old.priority(), old.heads()));
+    });
   }
 
   /** Creates and applies a commit that writes the fields and gives the document a status. */
@@ -167,10 +165,8 @@ final class DocumentChange {
   boolean isEncrypted(Collection<FieldInput.Written> fields) {
     return tools.chainKeys().inherited(applier.state().heads().heads()) != null
         || fields.stream()
-            .anyMatch(
-                field ->
-                    tools.chainKeys().inherited(applier.state().heads(field.number()).heads())
-                        != null);
+            .anyMatch(field ->
+                tools.chainKeys().inherited(applier.state().heads(field.number()).heads()) != null);
   }
 
   /** See {@link DocumentApplier#skipKeyCheck}. */
@@ -265,10 +261,9 @@ final class DocumentChange {
 
   /** Stores the document's new state. Throws UNIQUE_VIOLATION. */
   void store() {
-    applier.store(
-        violation -> {
-          throw violation;
-        });
+    applier.store(violation -> {
+      throw violation;
+    });
   }
 
   /** Adds a commit to a branchable collection's own chain that links to the composite. */

@@ -27,18 +27,17 @@ final class FieldInput {
   static Map<String, Written> resolve(
       CollectionVersion version, Map<String, Value> given, boolean isCreate) {
     Map<String, Written> written = new LinkedHashMap<>();
-    given.forEach(
-        (name, value) -> {
-          Written field = resolve(version, name, value);
-          Written other = written.put(field.field().name(), field);
-          if (other != null && !other.value().equals(value)) {
-            throw new DefraException(
-                ErrorCode.INVALID_VALUE,
-                "a relation and its key are given with different values; give only one of them",
-                "Field",
-                field.field().name());
-          }
-        });
+    given.forEach((name, value) -> {
+      Written field = resolve(version, name, value);
+      Written other = written.put(field.field().name(), field);
+      if (other != null && !other.value().equals(value)) {
+        throw new DefraException(
+            ErrorCode.INVALID_VALUE,
+            "a relation and its key are given with different values; give only one of them",
+            "Field",
+            field.field().name());
+      }
+    });
     if (isCreate) {
       for (CollectionField field : version.fields()) {
         Value initial = field.defaultValue();

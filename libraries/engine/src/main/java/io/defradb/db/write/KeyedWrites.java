@@ -115,10 +115,9 @@ record KeyedWrites(
     writer.insert(collection, key.docId(), content, planned, encryption, isKeyChecked);
     finder
         .predecessor(collection, key.values(), key.generation())
-        .ifPresent(
-            deleted ->
-                new Referrers(target.catalog(), finder.documents(), writer)
-                    .move(collection, List.of(deleted.docId()), key.docId()));
+        .ifPresent(deleted ->
+            new Referrers(target.catalog(), finder.documents(), writer)
+                .move(collection, List.of(deleted.docId()), key.docId()));
   }
 
   /** Returns a new document's values by their stored names, with defaults and generated values. */

@@ -49,13 +49,12 @@ record ProtectedWrites(
       Map<String, FieldInput.Written> fields = new LinkedHashMap<>();
       commit
           .fields()
-          .forEach(
-              (name, field) -> {
-                requireOwner(field);
-                if (secrets.replace(name, field.value()) == null) {
-                  fields.put(name, field);
-                }
-              });
+          .forEach((name, field) -> {
+            requireOwner(field);
+            if (secrets.replace(name, field.value()) == null) {
+              fields.put(name, field);
+            }
+          });
       if (commits.size() == planned.size() - 1) {
         fields.putAll(FieldInput.resolve(collection, secrets, false));
       }

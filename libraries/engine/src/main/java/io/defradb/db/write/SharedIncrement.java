@@ -73,14 +73,13 @@ record SharedIncrement(Shared root, Shared increment) {
       BiFunction<String, Bytes, Delta> deltas) {
     List<Field> fields = new ArrayList<>();
     List<DagLink> links = new ArrayList<>();
-    written.forEach(
-        (name, field) -> {
-          Bytes data = Bytes.wrap(ValueCbor.encode(field.kind(), field.value()));
-          var block = new Block(deltas.apply(name, data), List.of(), List.of(), null, null);
-          BlockFactory.Made made = blocks.make(block, false);
-          fields.add(new Field(block, made, data));
-          links.add(new DagLink(name, made.cid()));
-        });
+    written.forEach((name, field) -> {
+      Bytes data = Bytes.wrap(ValueCbor.encode(field.kind(), field.value()));
+      var block = new Block(deltas.apply(name, data), List.of(), List.of(), null, null);
+      BlockFactory.Made made = blocks.make(block, false);
+      fields.add(new Field(block, made, data));
+      links.add(new DagLink(name, made.cid()));
+    });
     links.sort(Comparator.comparing(DagLink::cid));
     var composite = new Block(delta, parents, links, null, null);
     return new Shared(composite, blocks.make(composite, false), fields);

@@ -295,28 +295,25 @@ public final class StoreWriter implements DocumentWriter {
     target.markers().of(collection.collectionId(), docId).requireNew();
     patience = target.sizeLimits().awaitRoom(collection, patience);
     checkEncryption(collection, encryption);
-    planned.forEach(
-        it ->
-            links.check(
-                collection, docId, it.fields().values(), name -> Value.NULL, rejectedLinks));
-    atomically(
-        () -> {
-          var change = new DocumentChange(tools, target, collection, docId, key, null, encryption);
-          if (planned.size() > 1) {
-            change.expectNext();
-          }
-          for (int i = 0; i < planned.size(); i++) {
-            change = i == 0 ? change : change.next();
-            change.commit(
-                planned.get(i).fields().values(), Delta.Composite.ACTIVE, planned.get(i).style());
-          }
-          if (isKeyChecked) {
-            change.skipKeyCheck();
-          }
-          change.store();
-          Generations.note(finder.local(), content, kinds(fields), collection.collectionId());
-          access.registerCreated(principal, collection, docId); // unowned documents are public
-        });
+    planned.forEach(it ->
+        links.check(collection, docId, it.fields().values(), name -> Value.NULL, rejectedLinks));
+    atomically(() -> {
+      var change = new DocumentChange(tools, target, collection, docId, key, null, encryption);
+      if (planned.size() > 1) {
+        change.expectNext();
+      }
+      for (int i = 0; i < planned.size(); i++) {
+        change = i == 0 ? change : change.next();
+        change.commit(
+            planned.get(i).fields().values(), Delta.Composite.ACTIVE, planned.get(i).style());
+      }
+      if (isKeyChecked) {
+        change.skipKeyCheck();
+      }
+      change.store();
+      Generations.note(finder.local(), content, kinds(fields), collection.collectionId());
+      access.registerCreated(principal, collection, docId); // unowned documents are public
+    });
   }
 
   private void requireOwnerKey(CollectionVersion collection) {
@@ -424,21 +421,17 @@ public final class StoreWriter implements DocumentWriter {
     fields.putAll(vectors(collection, fields, name -> value(collection, before, name)));
     links.check(
         collection, docId, fields.values(), name -> value(collection, before, name), rejectedLinks);
-    atomically(
-        () -> {
-          var change =
-              new DocumentChange(
-                  tools, target, collection, docId, key, record, EncryptionChoice.NONE);
-          if (migrations.areFor(collection)) {
-            // The document gets the current version: store the values that the lenses have shown.
-            migrations
-                .values(collection, docId, new RecordView(stored))
-                .ifPresent(change::keepLocally);
-          }
-          first.accept(change, before);
-          change.commit(fields.values(), Delta.Composite.ACTIVE, style(collection, false));
-          change.store();
-        });
+    atomically(() -> {
+      var change =
+          new DocumentChange(tools, target, collection, docId, key, record, EncryptionChoice.NONE);
+      if (migrations.areFor(collection)) {
+        // The document gets the current version: store the values that the lenses have shown.
+        migrations.values(collection, docId, new RecordView(stored)).ifPresent(change::keepLocally);
+      }
+      first.accept(change, before);
+      change.commit(fields.values(), Delta.Composite.ACTIVE, style(collection, false));
+      change.store();
+    });
   }
 
   @Override
@@ -460,14 +453,12 @@ public final class StoreWriter implements DocumentWriter {
           "DocID",
           docId);
     }
-    atomically(
-        () -> {
-          var change =
-              new DocumentChange(
-                  tools, target, collection, docId, key, record, EncryptionChoice.NONE);
-          change.commit(List.of(), Delta.Composite.DELETED, style(collection, false));
-          change.store();
-        });
+    atomically(() -> {
+      var change =
+          new DocumentChange(tools, target, collection, docId, key, record, EncryptionChoice.NONE);
+      change.commit(List.of(), Delta.Composite.DELETED, style(collection, false));
+      change.store();
+    });
   }
 
   @Override

@@ -66,9 +66,8 @@ class NoticeTest {
   @Test
   void eachReleasedReasonIsAWithheldOrLostWriteOfTheCatalog() {
     assertThat(Reason.values())
-        .allSatisfy(
-            reason ->
-                assertThat(Notice.ofAccount(reason.label()).map(it -> it.severity().name()))
-                    .contains(reason.state().name()));
+        .allSatisfy(reason ->
+            assertThat(Notice.ofAccount(reason.label()).map(it -> it.severity().name()))
+                .contains(reason.state().name()));
   }
 }

@@ -188,14 +188,13 @@ final class ReplayedDocument {
     SortedMap<String, Bytes> stored = new TreeMap<>();
     record
         .fields()
-        .forEach(
-            (number, field) -> {
-              String name = version.fields().get(number).name();
-              stored.put(name, field.value());
-              assertThat(field.heads().stream().map(Head::cid))
-                  .containsExactlyInAnyOrderElementsOf(
-                      heads(parts.get(name).stream().map(Part::cid).toList()));
-            });
+        .forEach((number, field) -> {
+          String name = version.fields().get(number).name();
+          stored.put(name, field.value());
+          assertThat(field.heads().stream().map(Head::cid))
+              .containsExactlyInAnyOrderElementsOf(
+                  heads(parts.get(name).stream().map(Part::cid).toList()));
+        });
     assertThat(stored).isEqualTo(values);
   }
 }

@@ -144,13 +144,12 @@ public final class StoreAudit {
   /** Removes the documents of a removed collection from the expected state. */
   private void forget(CollectionVersion removed) {
     String collectionId = removed.collectionId();
-    documentCollections.forEach(
-        (docId, of) -> {
-          if (of.equals(collectionId)) {
-            documents.remove(docId);
-            lastImages.remove(docId);
-          }
-        });
+    documentCollections.forEach((docId, of) -> {
+      if (of.equals(collectionId)) {
+        documents.remove(docId);
+        lastImages.remove(docId);
+      }
+    });
     collectionCommits.remove(collectionId);
     collectionNamed.remove(collectionId);
   }

@@ -26,13 +26,11 @@ class BackupFileTest {
   void givenAnEarlierBackup_whenAnExportFails_thenOnlyThatBackupRemains() throws IOException {
     Path earlier = Files.writeString(backups.resolve("all.json"), "{}");
 
-    assertThatThrownBy(
-            () ->
-                export(
-                    out -> {
-                      out.write(new byte[100_000]);
-                      throw new IOException("No space left on device");
-                    }))
+    assertThatThrownBy(() ->
+            export(out -> {
+              out.write(new byte[100_000]);
+              throw new IOException("No space left on device");
+            }))
         .hasMessageContaining("no space left on device");
 
     assertThat(earlier).hasContent("{}");
@@ -61,13 +59,12 @@ class BackupFileTest {
 
   @Test
   void givenARunningExport_whenOthersCleanUp_thenItCompletes() throws IOException {
-    export(
-        out -> {
-          out.write(new byte[100_000]);
-          new UnfinishedExports(own).deleteAbandoned();
-          export(another -> new BackupWarnings());
-          return new BackupWarnings();
-        });
+    export(out -> {
+      out.write(new byte[100_000]);
+      new UnfinishedExports(own).deleteAbandoned();
+      export(another -> new BackupWarnings());
+      return new BackupWarnings();
+    });
 
     assertThat(backups.resolve("all.json")).hasSize(100_000);
   }

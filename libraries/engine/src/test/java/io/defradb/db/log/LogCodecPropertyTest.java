@@ -77,9 +77,8 @@ class LogCodecPropertyTest {
 
   private static List<Conflict> conflicts(Random random) {
     return IntStream.range(0, random.nextInt(3))
-        .mapToObj(
-            i ->
-                new Conflict("field" + i, random.nextBoolean(), cid(random), Bytes.hex("63616263")))
+        .mapToObj(i ->
+            new Conflict("field" + i, random.nextBoolean(), cid(random), Bytes.hex("63616263")))
         .toList();
   }
 

@@ -31,10 +31,9 @@ class LogReaderTest {
     LogEntry entry = LogCodecPropertyTest.entry(new Random(1));
     for (List<Long> seqs : FRAMES) {
       var frame = new FrameWriter();
-      seqs.forEach(
-          seq ->
-              frame.add(
-                  seq, seq % 4 == 2 ? List.of(entry, entry) : List.of(entry), 0, List.of(), false));
+      seqs.forEach(seq ->
+          frame.add(
+              seq, seq % 4 == 2 ? List.of(entry, entry) : List.of(entry), 0, List.of(), false));
       long key = seqs.get(seqs.size() - 1);
       batch.put(LogKeys.ENTRIES, LogKeys.seq(key), frame.finish(key));
     }

@@ -80,22 +80,19 @@ class OverlayTest {
     try (var overlay = new Overlay(store.snapshot(), false, 1 << 20)) {
       overlay.put(ColumnFamilies.STATE, LOW, LOW);
       long bytes = overlay.bytes();
-      assertThatThrownBy(
-              () ->
-                  overlay.atomically(
-                      () -> {
-                        overlay.put(ColumnFamilies.STATE, LOW, HIGH);
-                        overlay.onUndo(() -> undone.add("outer"));
-                        if (isSpilled) {
-                          overlay.spill(store, more -> {});
-                        }
-                        overlay.atomically(
-                            () -> {
-                              overlay.put(ColumnFamilies.STATE, HIGH, HIGH);
-                              overlay.onUndo(() -> undone.add("inner"));
-                              throw new IllegalStateException("full");
-                            });
-                      }))
+      assertThatThrownBy(() ->
+              overlay.atomically(() -> {
+                overlay.put(ColumnFamilies.STATE, LOW, HIGH);
+                overlay.onUndo(() -> undone.add("outer"));
+                if (isSpilled) {
+                  overlay.spill(store, more -> {});
+                }
+                overlay.atomically(() -> {
+                  overlay.put(ColumnFamilies.STATE, HIGH, HIGH);
+                  overlay.onUndo(() -> undone.add("inner"));
+                  throw new IllegalStateException("full");
+                });
+              }))
           .hasMessage("full");
 
       assertThat(overlay.get(ColumnFamilies.STATE, HIGH)).isNull();
@@ -112,13 +109,11 @@ class OverlayTest {
     var scratch = new FullOnce(new MemoryStore());
     memory.write(new WriteBatch().put(ColumnFamilies.STATE, LOW, LOW), Durability.OS);
     try (var overlay = new Overlay(memory.snapshot(), false, 1 << 20)) {
-      assertThatThrownBy(
-              () ->
-                  overlay.atomically(
-                      () -> {
-                        overlay.delete(ColumnFamilies.STATE, LOW);
-                        overlay.spill(scratch, more -> {});
-                      }))
+      assertThatThrownBy(() ->
+              overlay.atomically(() -> {
+                overlay.delete(ColumnFamilies.STATE, LOW);
+                overlay.spill(scratch, more -> {});
+              }))
           .hasMessage("disk full");
       byte[] seen = overlay.get(ColumnFamilies.STATE, LOW);
 

@@ -59,13 +59,12 @@ class ParallelTaskTest {
     var called = new AtomicInteger();
     var idleCoreExecutor = new IdleCoreExecutor(task -> called.incrementAndGet(), CORES);
 
-    idleCoreExecutor.busy(
-        () -> {
-          idleCoreExecutor.share(new ParallelTask<>(4, i -> i));
-          assertThat(called).as("one core is idle").hasValue(1);
-          idleCoreExecutor.busy(() -> idleCoreExecutor.share(new ParallelTask<>(4, i -> i)));
-          assertThat(called).as("no core is idle").hasValue(1);
-        });
+    idleCoreExecutor.busy(() -> {
+      idleCoreExecutor.share(new ParallelTask<>(4, i -> i));
+      assertThat(called).as("one core is idle").hasValue(1);
+      idleCoreExecutor.busy(() -> idleCoreExecutor.share(new ParallelTask<>(4, i -> i)));
+      assertThat(called).as("no core is idle").hasValue(1);
+    });
   }
 
   @Test

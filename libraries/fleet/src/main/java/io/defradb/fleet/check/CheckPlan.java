@@ -200,11 +200,10 @@ final class CheckPlan {
 
   private List<String> flows(String role, String name, Map<String, String> labels) {
     return collections.stream()
-        .filter(
-            collection -> {
-              Access access = description.access(role, name, labels, collection);
-              return access.up().isPresent() || access.readable().isPresent();
-            })
+        .filter(collection -> {
+          Access access = description.access(role, name, labels, collection);
+          return access.up().isPresent() || access.readable().isPresent();
+        })
         .toList();
   }
 

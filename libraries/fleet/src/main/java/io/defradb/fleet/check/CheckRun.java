@@ -57,15 +57,14 @@ public final class CheckRun {
     this.plan =
         links
             .database()
-            .read(
-                it ->
-                    new CheckPlan(
-                        state,
-                        members,
-                        linkedHub,
-                        it.catalog(),
-                        (device, collection) -> links.checks().mayReturn(it, device, collection),
-                        request));
+            .read(it ->
+                new CheckPlan(
+                    state,
+                    members,
+                    linkedHub,
+                    it.catalog(),
+                    (device, collection) -> links.checks().mayReturn(it, device, collection),
+                    request));
   }
 
   /** Starts the comparisons. No further comparison starts once the result is completed. */
@@ -73,14 +72,13 @@ public final class CheckRun {
     var unused =
         runAll(plan.steps)
             .thenCompose(any -> runAll(worthRepeating()))
-            .whenComplete(
-                (any, failure) -> {
-                  if (failure == null) {
-                    result.complete(summary());
-                  } else {
-                    result.completeExceptionally(failure);
-                  }
-                });
+            .whenComplete((any, failure) -> {
+              if (failure == null) {
+                result.complete(summary());
+              } else {
+                result.completeExceptionally(failure);
+              }
+            });
     return result;
   }
 
@@ -129,11 +127,10 @@ public final class CheckRun {
                   runNext(waiting, done);
                 },
                 links.scheduler())
-            .exceptionally(
-                failure -> {
-                  done.completeExceptionally(failure);
-                  return null;
-                });
+            .exceptionally(failure -> {
+              done.completeExceptionally(failure);
+              return null;
+            });
   }
 
   private FleetCheck summary() {

@@ -51,20 +51,15 @@ final class DescriptionCodec {
     root.put("lastPolicyNumber", definitions.lastPolicyNumber());
     definitions
         .policies()
-        .forEach(
-            it ->
-                add(root, "policies")
-                    .put("name", it.name())
-                    .put("id", it.id())
-                    .put("text", it.text()));
+        .forEach(it ->
+            add(root, "policies").put("name", it.name()).put("id", it.id()).put("text", it.text()));
     definitions
         .views()
-        .forEach(
-            it ->
-                add(root, "views")
-                    .put("name", it.name())
-                    .put("query", it.query())
-                    .put("sdl", it.sdl()));
+        .forEach(it ->
+            add(root, "views")
+                .put("name", it.name())
+                .put("query", it.query())
+                .put("sdl", it.sdl()));
     var bytes = new ByteArrayOutputStream();
     bytes.write(FORMAT);
     try (var out = new DeflaterOutputStream(bytes)) {
@@ -98,12 +93,11 @@ final class DescriptionCodec {
     }
     layout
         .roles()
-        .forEach(
-            (name, role) -> {
-              ObjectNode rights = root.withObjectProperty("roles").putObject(name);
-              put(rights, "read", role.read());
-              put(rights, "write", role.write());
-            });
+        .forEach((name, role) -> {
+          ObjectNode rights = root.withObjectProperty("roles").putObject(name);
+          put(rights, "read", role.read());
+          put(rights, "write", role.write());
+        });
     for (Flow flow : layout.flows()) {
       ObjectNode node =
           add(root, "flows")

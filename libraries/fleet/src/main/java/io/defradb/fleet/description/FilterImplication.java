@@ -37,10 +37,9 @@ public final class FilterImplication {
   private static boolean holds(JsonNode narrow, JsonNode wide) {
     List<JsonNode> given = conjuncts(narrow);
     return conjuncts(wide).stream()
-        .allMatch(
-            required ->
-                given.stream().anyMatch(condition -> implies(condition, required))
-                    || required.path("_or").valueStream().anyMatch(it -> holds(narrow, it)));
+        .allMatch(required ->
+            given.stream().anyMatch(condition -> implies(condition, required))
+                || required.path("_or").valueStream().anyMatch(it -> holds(narrow, it)));
   }
 
   /** Returns the conditions that must all hold, each as an object with one property. */

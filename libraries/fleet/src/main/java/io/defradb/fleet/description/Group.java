@@ -31,9 +31,8 @@ public record Group(String name, Map<String, List<String>> selector) {
   public static boolean covers(
       Map<String, List<String>> selector, Map<String, List<String>> other) {
     return selector.entrySet().stream()
-        .allMatch(
-            label ->
-                other.containsKey(label.getKey())
-                    && label.getValue().containsAll(other.getOrDefault(label.getKey(), List.of())));
+        .allMatch(label ->
+            other.containsKey(label.getKey())
+                && label.getValue().containsAll(other.getOrDefault(label.getKey(), List.of())));
   }
 }

@@ -41,11 +41,10 @@ public final class GroupFlows {
               .toList();
     }
     return all.stream()
-        .flatMap(
-            labels ->
-                description.roles().stream()
-                    .filter(role -> !role.equals(Hub.ROLE))
-                    .map(role -> new Device(role, "", labels)));
+        .flatMap(labels ->
+            description.roles().stream()
+                .filter(role -> !role.equals(Hub.ROLE))
+                .map(role -> new Device(role, "", labels)));
   }
 
   private static Map<String, String> with(Map<String, String> labels, String name, String value) {
@@ -71,9 +70,8 @@ public final class GroupFlows {
     for (Device device : devices) {
       description
           .group(device.labels)
-          .ifPresent(
-              name ->
-                  filter.apply(device).ifPresent((name.equals(group) ? all.own : all.others)::add));
+          .ifPresent(name ->
+              filter.apply(device).ifPresent((name.equals(group) ? all.own : all.others)::add));
     }
     return all;
   }

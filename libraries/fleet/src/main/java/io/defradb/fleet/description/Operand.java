@@ -63,25 +63,24 @@ public record Operand(String text, FieldKind kind, boolean isPattern) {
   String fill(String memberName, Map<String, String> labels) {
     return PLACEHOLDER
         .matcher(text)
-        .replaceAll(
-            it -> {
-              if (it.group().equals("$${")) {
-                return "\\${";
-              }
-              if (it.group().equals("${")) {
-                throw unknownPlaceholder();
-              }
-              String label = it.group(2);
-              String value = label == null ? memberName : labels.getOrDefault(label, "");
-              String source = label == null ? "the name" : "the label " + label;
-              if (value.isEmpty()) {
-                throw invalid(source + " is missing");
-              }
-              if (isPattern && value.contains("%")) {
-                throw invalid(source + " contains %, which would be a wildcard");
-              }
-              return Matcher.quoteReplacement(value);
-            });
+        .replaceAll(it -> {
+          if (it.group().equals("$${")) {
+            return "\\${";
+          }
+          if (it.group().equals("${")) {
+            throw unknownPlaceholder();
+          }
+          String label = it.group(2);
+          String value = label == null ? memberName : labels.getOrDefault(label, "");
+          String source = label == null ? "the name" : "the label " + label;
+          if (value.isEmpty()) {
+            throw invalid(source + " is missing");
+          }
+          if (isPattern && value.contains("%")) {
+            throw invalid(source + " contains %, which would be a wildcard");
+          }
+          return Matcher.quoteReplacement(value);
+        });
   }
 
   private String convert(String value) {

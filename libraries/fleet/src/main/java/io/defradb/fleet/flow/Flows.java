@@ -170,9 +170,8 @@ public final class Flows implements AutoCloseable {
         Objects.requireNonNull(selectors.remove(key)).close();
       }
     }
-    groups.forEach(
-        (key, group) ->
-            selectors.computeIfAbsent(key, any -> new HubSelector(context)).update(group));
+    groups.forEach((key, group) ->
+        selectors.computeIfAbsent(key, any -> new HubSelector(context)).update(group));
     publish();
     services.sharingChanged();
     context.pushes().suspendExcept(links.connected());

@@ -102,25 +102,23 @@ final class HubSession implements FollowerListener {
   }
 
   void start() {
-    scope.execute(
-        () -> {
-          context.pushes().begin(hub, context.plan().get());
-          delivery.start();
-          refresh();
-        });
+    scope.execute(() -> {
+      context.pushes().begin(hub, context.plan().get());
+      delivery.start();
+      refresh();
+    });
   }
 
   /** Applies the current plan and types, and retries what has failed. */
   void refresh() {
     isCaughtUp = false;
-    scope.execute(
-        () -> {
-          isCaughtUp = false;
-          configure(true);
-          withheld.request();
-          follower.wake(context.round().getAsLong());
-          context.onChange().run();
-        });
+    scope.execute(() -> {
+      isCaughtUp = false;
+      configure(true);
+      withheld.request();
+      follower.wake(context.round().getAsLong());
+      context.onChange().run();
+    });
   }
 
   /** Requests the hub's changes now. */

@@ -88,11 +88,10 @@ public record Assignments(FleetRecords records, Registry registry, InstantSource
     records
         .state()
         .filter(FleetState::isHub)
-        .ifPresent(
-            state ->
-                registry.merge(
-                    state.assignments().all().stream()
-                        .map(each -> RegisteredDevice.of(each.value()))
-                        .toList()));
+        .ifPresent(state ->
+            registry.merge(
+                state.assignments().all().stream()
+                    .map(each -> RegisteredDevice.of(each.value()))
+                    .toList()));
   }
 }

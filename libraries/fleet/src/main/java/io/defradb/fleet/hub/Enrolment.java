@@ -198,10 +198,9 @@ public final class Enrolment {
   public synchronized List<String> problems() {
     FleetState state = records.require();
     return registry.all().stream()
-        .filter(
-            device ->
-                invitations.containsKey(device.invitation())
-                    && !state.isRevoked(device.member().peer()))
+        .filter(device ->
+            invitations.containsKey(device.invitation())
+                && !state.isRevoked(device.member().peer()))
         .collect(
             Collectors.groupingBy(
                 RegisteredDevice::invitation,
@@ -209,13 +208,11 @@ public final class Enrolment {
                 Collectors.mapping(device -> device.member().name(), Collectors.toList())))
         .entrySet()
         .stream()
-        .filter(
-            it ->
-                it.getValue().size() > Objects.requireNonNull(invitations.get(it.getKey())).uses())
-        .map(
-            it ->
-                "a token was used again after a restore of this hub; revoke the devices that it should not have admitted: "
-                    + it.getValue().stream().sorted().collect(Collectors.joining(", ")))
+        .filter(it ->
+            it.getValue().size() > Objects.requireNonNull(invitations.get(it.getKey())).uses())
+        .map(it ->
+            "a token was used again after a restore of this hub; revoke the devices that it should not have admitted: "
+                + it.getValue().stream().sorted().collect(Collectors.joining(", ")))
         .toList();
   }
 
@@ -258,12 +255,11 @@ public final class Enrolment {
     if (!rootKey.isPresent()) {
       throw rejection("a hub can join only while the fleet's key is on the inviting hub");
     }
-    rootKey.changeHubs(
-        hubs -> {
-          List<Charter.CharterHub> more = new ArrayList<>(hubs);
-          more.add(hub);
-          return more;
-        });
+    rootKey.changeHubs(hubs -> {
+      List<Charter.CharterHub> more = new ArrayList<>(hubs);
+      more.add(hub);
+      return more;
+    });
   }
 
   /** Gives a device its role and labels, see {@link Assignments#changed}. */

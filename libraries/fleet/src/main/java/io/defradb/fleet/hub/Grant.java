@@ -66,10 +66,9 @@ public record Grant(String group, String collectionId, String filter, boolean is
     Stream.concat(some.stream(), others.stream())
         .distinct()
         .collect(Collectors.groupingBy(Grant::unfiltered))
-        .forEach(
-            (whole, parts) ->
-                union.addAll(
-                    parts.contains(whole) || parts.size() > FILTERS_MAX ? List.of(whole) : parts));
+        .forEach((whole, parts) ->
+            union.addAll(
+                parts.contains(whole) || parts.size() > FILTERS_MAX ? List.of(whole) : parts));
     return union.stream().sorted(ORDER).toList();
   }
 

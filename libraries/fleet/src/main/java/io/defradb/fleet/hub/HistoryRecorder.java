@@ -172,13 +172,12 @@ public final class HistoryRecorder {
     List<FleetStore.Change> changes = new ArrayList<>();
     returned.forEach(
         it -> changes.add(new FleetStore.Change(FleetStore.Table.DEPARTURE, it.bytes(), null)));
-    left.forEach(
-        (peer, end) ->
-            changes.add(
-                new FleetStore.Change(
-                    FleetStore.Table.DEPARTURE,
-                    peer.bytes(),
-                    new Fields().put("peer", peer).put("seq", end))));
+    left.forEach((peer, end) ->
+        changes.add(
+            new FleetStore.Change(
+                FleetStore.Table.DEPARTURE,
+                peer.bytes(),
+                new Fields().put("peer", peer).put("seq", end))));
     store.write(changes);
     leftSeqs.keySet().removeAll(returned);
     leftSeqs.putAll(left);

@@ -81,17 +81,16 @@ public final class InvitationRules {
 
   private static void checkLabels(Map<String, String> labels) {
     require(labels.size() <= LABELS_MAX, "a member can have at most " + LABELS_MAX + " labels");
-    labels.forEach(
-        (name, value) -> {
-          require(
-              NAME.matcher(name).matches(),
-              "a label's name must have at most 64 letters, digits, dots, dashes and underscores");
-          require(
-              !value.isEmpty()
-                  && value.length() <= VALUE_LENGTH_MAX
-                  && value.codePoints().noneMatch(ControlCharacters::contains),
-              "the label " + name + " must have 1 to 128 characters, and no control character");
-        });
+    labels.forEach((name, value) -> {
+      require(
+          NAME.matcher(name).matches(),
+          "a label's name must have at most 64 letters, digits, dots, dashes and underscores");
+      require(
+          !value.isEmpty()
+              && value.length() <= VALUE_LENGTH_MAX
+              && value.codePoints().noneMatch(ControlCharacters::contains),
+          "the label " + name + " must have 1 to 128 characters, and no control character");
+    });
   }
 
   private static void require(boolean isValid, String text) {
@@ -106,9 +105,7 @@ public final class InvitationRules {
         && NAME.matcher(member.role()).matches()
         && member.labels().size() <= LABELS_MAX
         && member.labels().entrySet().stream()
-            .allMatch(
-                it ->
-                    NAME.matcher(it.getKey()).matches()
-                        && it.getValue().length() <= VALUE_LENGTH_MAX);
+            .allMatch(it ->
+                NAME.matcher(it.getKey()).matches() && it.getValue().length() <= VALUE_LENGTH_MAX);
   }
 }

@@ -44,12 +44,11 @@ public final class RootKey {
   /** Returns the key. Throws {@code INVALID_REQUEST} if it is not on this node. */
   PrivateKey require() {
     return keys.find(records.require().charter().key())
-        .orElseThrow(
-            () ->
-                new DefraException(
-                    ErrorCode.INVALID_REQUEST,
-                    "the fleet's key is not on this hub; use the hub that has it, or run `defradb"
-                        + " fleet key import`"));
+        .orElseThrow(() ->
+            new DefraException(
+                ErrorCode.INVALID_REQUEST,
+                "the fleet's key is not on this hub; use the hub that has it, or run `defradb"
+                    + " fleet key import`"));
   }
 
   /** Signs and adopts a charter with other hubs. */

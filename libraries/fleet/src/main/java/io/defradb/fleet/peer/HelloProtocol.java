@@ -186,14 +186,13 @@ public final class HelloProtocol
 
   private CompletionStage<Void> redeem(Connection connection, FleetState state, Offer open) {
     return dial(connection, handshake.hello(state).put("join", joinRequest(open.join).toFields()))
-        .whenComplete(
-            (admitted, failure) -> {
-              if (failure == null) {
-                open.verdict.complete(null);
-              } else if (Causes.of(failure) instanceof RejectedException reason) {
-                open.verdict.completeExceptionally(reason);
-              }
-            });
+        .whenComplete((admitted, failure) -> {
+          if (failure == null) {
+            open.verdict.complete(null);
+          } else if (Causes.of(failure) instanceof RejectedException reason) {
+            open.verdict.completeExceptionally(reason);
+          }
+        });
   }
 
   private Fields joinHello(Join pending) {
@@ -230,13 +229,11 @@ public final class HelloProtocol
             response -> handshake.accept(connection, hello, Fields.decode(response)),
             membership.workers())
         .whenComplete((admitted, failure) -> noteVerdict(connection, hello, failure))
-        .exceptionallyCompose(
-            failure ->
-                Causes.of(failure) instanceof DefraException error
-                        && error.code() == ErrorCode.PROTOCOL_NOT_SPOKEN
-                    ? reject(
-                        connection, "the peer belongs to no fleet, and is not listed in `peers`")
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            Causes.of(failure) instanceof DefraException error
+                    && error.code() == ErrorCode.PROTOCOL_NOT_SPOKEN
+                ? reject(connection, "the peer belongs to no fleet, and is not listed in `peers`")
+                : CompletableFuture.failedFuture(failure));
   }
 
   private void noteVerdict(Connection connection, Fields hello, @Nullable Throwable failure) {

@@ -150,14 +150,13 @@ public final class RecordExchange
     return membership
         .host()
         .connect(member)
-        .thenCompose(
-            connection ->
-                membership
-                    .sessions()
-                    .of(connection)
-                    .filter(session -> session.pulls(Inventory.of(membership.records().require())))
-                    .map(session -> session.firstResponse)
-                    .orElse(CompletableFuture.completedFuture(null)));
+        .thenCompose(connection ->
+            membership
+                .sessions()
+                .of(connection)
+                .filter(session -> session.pulls(Inventory.of(membership.records().require())))
+                .map(session -> session.firstResponse)
+                .orElse(CompletableFuture.completedFuture(null)));
   }
 
   private void updateHubs() {
@@ -175,10 +174,9 @@ public final class RecordExchange
   }
 
   private Task task(Session session) {
-    return session.task(
-        () ->
-            scheduler.task(
-                "Exchanging the fleet's records", session.peer(), BACKOFF, () -> request(session)));
+    return session.task(() ->
+        scheduler.task(
+            "Exchanging the fleet's records", session.peer(), BACKOFF, () -> request(session)));
   }
 
   private boolean needsRequest(FleetState state, Session session) {

@@ -48,12 +48,11 @@ public final class RejectedDevices {
     }
     Set<String> taken = open.isEmpty() ? Set.of() : roster.byName().keySet();
     SortedMap<String, Attempt> named = new TreeMap<>();
-    open.forEach(
-        (name, same) -> {
-          boolean isUnique = same.size() == 1 && !taken.contains(name);
-          same.forEach(
-              it -> named.put(isUnique ? name : name + "~" + Roster.suffix(it.claimed.peer()), it));
-        });
+    open.forEach((name, same) -> {
+      boolean isUnique = same.size() == 1 && !taken.contains(name);
+      same.forEach(
+          it -> named.put(isUnique ? name : name + "~" + Roster.suffix(it.claimed.peer()), it));
+    });
     return named;
   }
 }

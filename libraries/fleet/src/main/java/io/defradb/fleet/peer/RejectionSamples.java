@@ -35,16 +35,15 @@ public final class RejectionSamples {
   Fields addTo(Fields request) {
     List<Fields> samples =
         own.stream()
-            .map(
-                it ->
-                    new Fields()
-                        .put("number", it.number())
-                        .put("time", it.time().toEpochMilli())
-                        .put("topic", shortened(it.topic()))
-                        .put("collection", it.collection())
-                        .put("reason", it.reason())
-                        .put("payload", it.payload())
-                        .put("size", (long) it.size()))
+            .map(it ->
+                new Fields()
+                    .put("number", it.number())
+                    .put("time", it.time().toEpochMilli())
+                    .put("topic", shortened(it.topic()))
+                    .put("collection", it.collection())
+                    .put("reason", it.reason())
+                    .put("payload", it.payload())
+                    .put("size", (long) it.size()))
             .toList();
     return request.put("rejected", samples.isEmpty() || !request.has("report") ? null : samples);
   }

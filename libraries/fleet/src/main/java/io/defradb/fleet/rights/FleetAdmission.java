@@ -80,10 +80,9 @@ record FleetAdmission(FleetSharing sharing, FleetRecords records, MemberDirector
     return directory
         .findAuthor(pair.state(), signer)
         .map(member -> pair.isHub(member) || pair.access(member, collection).mayWrite())
-        .orElseGet(
-            () ->
-                (pair.isHub(pair.self()) && !onlyReturns(pair, collection))
-                    || pair.state().listed(pair.peer().peer()).isPresent());
+        .orElseGet(() ->
+            (pair.isHub(pair.self()) && !onlyReturns(pair, collection))
+                || pair.state().listed(pair.peer().peer()).isPresent());
   }
 
   @Override
@@ -105,9 +104,7 @@ record FleetAdmission(FleetSharing sharing, FleetRecords records, MemberDirector
     return directory
         .findAuthor(state, signer)
         .or(() -> peer.equals(state.self()) ? state.member() : directory.find(state, peer))
-        .flatMap(
-            author ->
-                description.writable(
-                    author.role(), author.name(), author.labels(), collection.name()));
+        .flatMap(author ->
+            description.writable(author.role(), author.name(), author.labels(), collection.name()));
   }
 }

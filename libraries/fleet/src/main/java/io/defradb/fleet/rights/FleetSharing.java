@@ -136,14 +136,11 @@ public final class FleetSharing implements Sharing, FlowSettings, Members {
   @Override
   public List<FleetNode> members() {
     return records.state().stream()
-        .flatMap(
-            state ->
-                directory
-                    .all(state)
-                    .map(
-                        it ->
-                            new FleetNode(
-                                it.peer(), it.name(), directory.hasLeft(state, it.peer()))))
+        .flatMap(state ->
+            directory
+                .all(state)
+                .map(
+                    it -> new FleetNode(it.peer(), it.name(), directory.hasLeft(state, it.peer()))))
         .toList();
   }
 
@@ -244,22 +241,20 @@ public final class FleetSharing implements Sharing, FlowSettings, Members {
   public Optional<PeerId> signingMember(String did) {
     return records
         .state()
-        .flatMap(
-            state ->
-                directory
-                    .findSigner(state, did)
-                    .map(Member::peer)
-                    .or(() -> state.revocations().findKeptSigner(did)));
+        .flatMap(state ->
+            directory
+                .findSigner(state, did)
+                .map(Member::peer)
+                .or(() -> state.revocations().findKeptSigner(did)));
   }
 
   @Override
   public List<Predecessor> predecessors(PeerId peer) {
     return pair(peer)
-        .filter(
-            pair ->
-                pair.isHub(pair.self())
-                    && !pair.isHub(pair.peer())
-                    && pair.state().listed(peer).isEmpty())
+        .filter(pair ->
+            pair.isHub(pair.self())
+                && !pair.isHub(pair.peer())
+                && pair.state().listed(peer).isEmpty())
         .stream()
         .flatMap(pair -> directory.predecessors(pair.state(), pair.peer()))
         .map(it -> new Predecessor(it.peer(), it.did()))
@@ -271,12 +266,11 @@ public final class FleetSharing implements Sharing, FlowSettings, Members {
     return pair(peer).stream()
         .flatMap(
             pair -> pair.description().retention(pair.peer().role(), pair.peer().labels()).stream())
-        .anyMatch(
-            rule ->
-                rule.collection().equals(collectionName)
-                    && (rule.filter() != null
-                        || rule.settings().containsKey("evictAfter")
-                        || rule.settings().containsKey("maxSize")));
+        .anyMatch(rule ->
+            rule.collection().equals(collectionName)
+                && (rule.filter() != null
+                    || rule.settings().containsKey("evictAfter")
+                    || rule.settings().containsKey("maxSize")));
   }
 
   @Override

@@ -53,11 +53,8 @@ public final class MemberDirectory {
         .hub(peer)
         .map(Charter.CharterHub::toMember)
         .or(() -> state.listed(peer))
-        .or(
-            () ->
-                state.isHub()
-                    ? registry.find(peer).map(RegisteredDevice::member)
-                    : neighbour(peer));
+        .or(() ->
+            state.isHub() ? registry.find(peer).map(RegisteredDevice::member) : neighbour(peer));
   }
 
   /** Returns the hubs, and on a hub also all other present and former members. */
@@ -163,13 +160,12 @@ public final class MemberDirectory {
    */
   Optional<Member> findAuthor(FleetState state, String did) {
     return findSigner(state, did)
-        .or(
-            () ->
-                state
-                    .revocations()
-                    .findKeptSigner(did)
-                    .filter(peer -> isRetiredHub(state, peer))
-                    .map(peer -> new Member("", peer, did, Hub.ROLE, Map.of())));
+        .or(() ->
+            state
+                .revocations()
+                .findKeptSigner(did)
+                .filter(peer -> isRetiredHub(state, peer))
+                .map(peer -> new Member("", peer, did, Hub.ROLE, Map.of())));
   }
 
   /** On a hub, returns the revoked devices with the name of a member. */

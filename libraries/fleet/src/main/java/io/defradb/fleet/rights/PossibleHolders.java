@@ -95,9 +95,8 @@ final class PossibleHolders {
     }
     return grants(history)
         .filter(grant -> groups.contains(grant.group()))
-        .anyMatch(
-            grant ->
-                matching(grant.filter()).stream().anyMatch(it -> mayHaveHad(history, grant, it)));
+        .anyMatch(grant ->
+            matching(grant.filter()).stream().anyMatch(it -> mayHaveHad(history, grant, it)));
   }
 
   private boolean mayHaveHad(MemberHistory history, Grant grant, DocumentTrace document) {

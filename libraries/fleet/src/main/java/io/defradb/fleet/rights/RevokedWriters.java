@@ -43,9 +43,8 @@ record RevokedWriters(FleetState state, Registry registry, CollectionVersion col
     return account != null
         && (account.pending().stream().anyMatch(it -> it.collection().equals(name))
             || account.entries().stream()
-                .anyMatch(
-                    it ->
-                        it.state() == AccountEntry.State.WITHHELD && it.collection().equals(name)));
+                .anyMatch(it ->
+                    it.state() == AccountEntry.State.WITHHELD && it.collection().equals(name)));
   }
 
   private boolean wasWriter(PeerId peer) {

@@ -36,11 +36,10 @@ final class DeclaredFields {
       if (type != null && !local.isView()) {
         List<CollectionField> fields =
             local.fields().stream()
-                .map(
-                    it ->
-                        localRelations.contains(it.relationName())
-                            ? it
-                            : TypeComparison.merge(it, type.field(it.name()).orElse(it)))
+                .map(it ->
+                    localRelations.contains(it.relationName())
+                        ? it
+                        : TypeComparison.merge(it, type.field(it.name()).orElse(it)))
                 .toList();
         if (!fields.equals(local.fields())) {
           changes.add(local.withFields(fields, local.schema()));

@@ -42,10 +42,8 @@ final class DefinitionSteps {
         after.policies().stream()
             .filter(it -> link != null && it.id().equals(link.id()))
             .findFirst()
-            .ifPresent(
-                it ->
-                    plan.steps.add(
-                        "Protect " + type.name() + " with the policy " + it.name() + "."));
+            .ifPresent(it ->
+                plan.steps.add("Protect " + type.name() + " with the policy " + it.name() + "."));
       }
       Set<String> had = old == null ? new TreeSet<>() : indexes(old);
       if (old != null) {
@@ -69,9 +67,8 @@ final class DefinitionSteps {
     after.stream()
         .filter(it -> !before.contains(it))
         .map(name)
-        .forEach(
-            it ->
-                steps.add((had.contains(it) ? "Change the " : "Add the ") + noun + " " + it + "."));
+        .forEach(it ->
+            steps.add((had.contains(it) ? "Change the " : "Add the ") + noun + " " + it + "."));
   }
 
   private static Set<String> indexes(CollectionVersion type) {

@@ -49,17 +49,15 @@ final class FlowWarnings {
 
   private static Stream<String> placeholders(Layout layout) {
     return layout.flows().stream()
-        .flatMap(
-            flow ->
-                flow.filter().pieces().stream()
-                    .flatMap(json -> MISTYPED.matcher(json).results())
-                    .map(
-                        it ->
-                            "A filter of "
-                                + flow.collection()
-                                + " compares with the constant text "
-                                + it.group()
-                                + ". A placeholder has the form ${label.NAME} or ${name}."))
+        .flatMap(flow ->
+            flow.filter().pieces().stream()
+                .flatMap(json -> MISTYPED.matcher(json).results())
+                .map(it ->
+                    "A filter of "
+                        + flow.collection()
+                        + " compares with the constant text "
+                        + it.group()
+                        + ". A placeholder has the form ${label.NAME} or ${name}."))
         .distinct();
   }
 }

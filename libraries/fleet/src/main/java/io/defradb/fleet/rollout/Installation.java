@@ -48,12 +48,11 @@ record Installation(
       catalog
           .activeByName(type.name())
           .filter(it -> !it.isView())
-          .ifPresent(
-              local -> {
-                alignPolicy(local, type);
-                dropIndexes(
-                    local, it -> before.indexes().contains(it) && !after.indexes().contains(it));
-              });
+          .ifPresent(local -> {
+            alignPolicy(local, type);
+            dropIndexes(
+                local, it -> before.indexes().contains(it) && !after.indexes().contains(it));
+          });
     }
     DeclaredFields.store(catalog, described);
     SchemaImport.Result result;

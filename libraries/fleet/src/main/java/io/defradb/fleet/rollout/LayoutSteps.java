@@ -29,22 +29,20 @@ final class LayoutSteps {
     Map<String, String> old = before == null ? Map.of() : parts(before);
     Map<String, String> now = parts(after);
     List<String> steps = new ArrayList<>();
-    old.forEach(
-        (part, details) -> {
-          if (!now.containsKey(part)) {
-            steps.add("Remove the " + part + ".");
-          }
-        });
-    now.forEach(
-        (part, details) -> {
-          if (!details.equals(old.get(part))) {
-            steps.add(
-                (old.containsKey(part) ? "Change the " : "Add the ")
-                    + part
-                    + (details.isEmpty() ? "" : ": " + details)
-                    + ".");
-          }
-        });
+    old.forEach((part, details) -> {
+      if (!now.containsKey(part)) {
+        steps.add("Remove the " + part + ".");
+      }
+    });
+    now.forEach((part, details) -> {
+      if (!details.equals(old.get(part))) {
+        steps.add(
+            (old.containsKey(part) ? "Change the " : "Add the ")
+                + part
+                + (details.isEmpty() ? "" : ": " + details)
+                + ".");
+      }
+    });
     if (before != null) {
       List<String> order = selecting(after, before);
       if (!order.equals(selecting(before, after))) {
@@ -100,11 +98,9 @@ final class LayoutSteps {
     }
     layout
         .roles()
-        .forEach(
-            (name, role) ->
-                parts.put(
-                    "role " + name,
-                    "reads " + names(role.read()) + "; writes " + names(role.write())));
+        .forEach((name, role) ->
+            parts.put(
+                "role " + name, "reads " + names(role.read()) + "; writes " + names(role.write())));
     layout.flows().forEach(flow -> parts.put(phrase(flow), pacing(flow.pacing())));
     layout.retention().forEach(rule -> parts.put(phrase(rule), settings(rule)));
     layout.mqtt().forEach(rule -> addParts(rule, parts));
@@ -132,12 +128,11 @@ final class LayoutSteps {
             + (source.clientId().isEmpty() ? "" : ", client ID " + source.clientId()));
     source
         .topics()
-        .forEach(
-            topic ->
-                parts.merge(
-                    "MQTT topic " + topic.topic() + members,
-                    mapping(topic),
-                    (first, next) -> first + "; " + next));
+        .forEach(topic ->
+            parts.merge(
+                "MQTT topic " + topic.topic() + members,
+                mapping(topic),
+                (first, next) -> first + "; " + next));
   }
 
   private static String mapping(TopicRule rule) {
@@ -202,11 +197,10 @@ final class LayoutSteps {
 
   private static String labels(Map<String, List<String>> selector) {
     return selector.entrySet().stream()
-        .map(
-            it ->
-                it.getKey()
-                    + " = "
-                    + it.getValue().stream().map(Quotation::of).collect(Collectors.joining(" or ")))
+        .map(it ->
+            it.getKey()
+                + " = "
+                + it.getValue().stream().map(Quotation::of).collect(Collectors.joining(" or ")))
         .collect(Collectors.joining(" and "));
   }
 

@@ -31,11 +31,10 @@ record RetentionChanges(List<RetentionRule> before) {
 
   private boolean hadOneHub(RetentionRule rule) {
     return before.stream()
-        .anyMatch(
-            old ->
-                old.needsOneHubByDefault()
-                    && old.role().equals(rule.role())
-                    && old.collection().equals(rule.collection()));
+        .anyMatch(old ->
+            old.needsOneHubByDefault()
+                && old.role().equals(rule.role())
+                && old.collection().equals(rule.collection()));
   }
 
   private static Collection<Long> groupSizes(Layout layout) {
@@ -54,16 +53,13 @@ record RetentionChanges(List<RetentionRule> before) {
         .filter(rule -> rule.role().equals(Hub.ROLE) && rule.sample(0).evicts())
         .map(RetentionRule::collection)
         .distinct()
-        .filter(
-            collection ->
-                layout.flows().stream()
-                    .anyMatch(
-                        it -> it.collection().equals(collection) && it.kind() != Flow.Kind.UP))
-        .map(
-            collection ->
-                "Hubs evict "
-                    + collection
-                    + ", which flows down. A device that is offline until the eviction misses the changes of a document. Its status names its outdated copies, but not the new documents that it has missed. Keep the documents for longer than any outage.");
+        .filter(collection ->
+            layout.flows().stream()
+                .anyMatch(it -> it.collection().equals(collection) && it.kind() != Flow.Kind.UP))
+        .map(collection ->
+            "Hubs evict "
+                + collection
+                + ", which flows down. A device that is offline until the eviction misses the changes of a document. Its status names its outdated copies, but not the new documents that it has missed. Keep the documents for longer than any outage.");
   }
 
   private static Stream<String> confirmedByOneHub(Layout layout) {
@@ -71,11 +67,10 @@ record RetentionChanges(List<RetentionRule> before) {
         .filter(rule -> rule.needsOneHubByDefault() && Collections.max(groupSizes(layout)) > 1)
         .map(RetentionRule::collection)
         .distinct()
-        .map(
-            collection ->
-                "Devices evict or cut "
-                    + collection
-                    + " as soon as one hub has confirmed it, so the death of that hub can lose data. Add `confirmations: 2` to its retention rules, or `confirmations: 1` to accept this.");
+        .map(collection ->
+            "Devices evict or cut "
+                + collection
+                + " as soon as one hub has confirmed it, so the death of that hub can lose data. Add `confirmations: 2` to its retention rules, or `confirmations: 1` to accept this.");
   }
 
   /**

@@ -156,14 +156,13 @@ public record Rollout(Database database, boolean movesDocuments) {
    */
   public Result apply(Description description, Principal principal) {
     Result result =
-        ConflictRetry.OWN.run(
-            () -> {
-              try (Transaction transaction = database.begin(false)) {
-                Result installed = install(database, transaction, description, principal);
-                transaction.commit();
-                return installed;
-              }
-            });
+        ConflictRetry.OWN.run(() -> {
+          try (Transaction transaction = database.begin(false)) {
+            Result installed = install(database, transaction, description, principal);
+            transaction.commit();
+            return installed;
+          }
+        });
     result.notes().forEach(LOG::warn);
     return result;
   }
@@ -180,16 +179,15 @@ public record Rollout(Database database, boolean movesDocuments) {
     List<String> notes = new ArrayList<>();
     imported.collections().stream()
         .filter(it -> it.movedDocuments() > 0)
-        .forEach(
-            it ->
-                notes.add(
-                    "The fleet's "
-                        + it.name()
-                        + " has another ID than this node's, so its documents ("
-                        + it.movedDocuments()
-                        + ") get new DocIDs and begin a new history. "
-                        + Installation.MOVE_WARNING
-                        + "."));
+        .forEach(it ->
+            notes.add(
+                "The fleet's "
+                    + it.name()
+                    + " has another ID than this node's, so its documents ("
+                    + it.movedDocuments()
+                    + ") get new DocIDs and begin a new history. "
+                    + Installation.MOVE_WARNING
+                    + "."));
     imported.omitted().forEach(it -> notes.add("This node omits " + it + "."));
     return new Result(imported.droppedIds(), List.copyOf(notes));
   }
@@ -236,12 +234,11 @@ public record Rollout(Database database, boolean movesDocuments) {
     }
     rule.sample(rule.keepersMin())
         .findMismatch(catalog.requireByName(rule.collection()))
-        .ifPresent(
-            reason -> {
-              throw new DefraException(
-                  ErrorCode.INVALID_ARGUMENT,
-                  "the retention of " + rule.collection() + " is invalid: " + reason);
-            });
+        .ifPresent(reason -> {
+          throw new DefraException(
+              ErrorCode.INVALID_ARGUMENT,
+              "the retention of " + rule.collection() + " is invalid: " + reason);
+        });
   }
 
   private static DocumentFilter.Test checkFilter(

@@ -98,9 +98,8 @@ final class TypeHistory {
     Map<String, NamedPolicy> byName =
         policies.stream().collect(Collectors.toMap(NamedPolicy::name, it -> it));
     var rules =
-        new SchemaValidator(
-            (name, resource) ->
-                PolicyIds.requireResource(Objects.requireNonNull(byName.get(name)), resource));
+        new SchemaValidator((name, resource) ->
+            PolicyIds.requireResource(Objects.requireNonNull(byName.get(name)), resource));
     List<CollectionVersion> declared = new NewCollections(rules).make(types, List.of());
     Map<String, String> declaredNames =
         declared.stream()
@@ -124,10 +123,9 @@ final class TypeHistory {
     List<String> reasons = new ArrayList<>();
     former.keySet().stream()
         .filter(name -> !declaredNames.containsValue(name))
-        .forEach(
-            name ->
-                reasons.add(
-                    "the type " + name + " is missing in the file, and types cannot be removed"));
+        .forEach(name ->
+            reasons.add(
+                "the type " + name + " is missing in the file, and types cannot be removed"));
     Map<String, CollectionVersion> versions = new TreeMap<>();
     for (CollectionVersion type : unresolved) {
       CollectionVersion old = former.get(type.name());
@@ -160,13 +158,12 @@ final class TypeHistory {
         }
         history.stream()
             .filter(it -> it.name().equals(old.name()))
-            .forEach(
-                it ->
-                    versions.put(
-                        it.versionId(),
-                        it.withActive(false)
-                            .withIndexes(List.of())
-                            .withSettings(policy, it.isBranchable(), List.of())));
+            .forEach(it ->
+                versions.put(
+                    it.versionId(),
+                    it.withActive(false)
+                        .withIndexes(List.of())
+                        .withSettings(policy, it.isBranchable(), List.of())));
         wanted = successor(old, wanted, type.schema());
       }
       versions.put(wanted.versionId(), wanted);
@@ -205,10 +202,9 @@ final class TypeHistory {
     added.stream().filter(it -> !keys.contains(it.name())).forEach(stored::add);
     keys.stream()
         .filter(it -> old.schema().field(it).isEmpty())
-        .forEach(
-            it ->
-                stored.add(
-                    new SchemaField(it, new SchemaFieldKind.Scalar(FieldKind.ID), CrdtType.NONE)));
+        .forEach(it ->
+            stored.add(
+                new SchemaField(it, new SchemaFieldKind.Scalar(FieldKind.ID), CrdtType.NONE)));
     Schema schema =
         SchemaIds.assign(
                 List.of(new Schema(old.collectionId(), old.versionId(), old.name(), stored)))

@@ -105,9 +105,8 @@ final class DescriptionFollower {
     }
     state.member().stream()
         .flatMap(self -> retention().deviating(state, self, description).stream())
-        .forEach(
-            name ->
-                found.add("the fleet's retention rule of " + name + " was removed or replaced"));
+        .forEach(name ->
+            found.add("the fleet's retention rule of " + name + " was removed or replaced"));
     return found;
   }
 

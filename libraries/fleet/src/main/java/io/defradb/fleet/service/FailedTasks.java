@@ -34,13 +34,12 @@ final class FailedTasks {
     Map<String, Long> counts = new TreeMap<>();
     sources.forEach(
         it -> it.counts().forEach((task, count) -> counts.merge(task, count, Long::sum)));
-    counts.forEach(
-        (task, count) -> {
-          Seen last = failed.get(task);
-          if (count > (last == null ? 0 : last.count)) {
-            failed.put(task, new Seen(count, nanoTime.getAsLong()));
-          }
-        });
+    counts.forEach((task, count) -> {
+      Seen last = failed.get(task);
+      if (count > (last == null ? 0 : last.count)) {
+        failed.put(task, new Seen(count, nanoTime.getAsLong()));
+      }
+    });
   }
 
   /** Returns a sentence if tasks have failed recently. */

@@ -151,17 +151,15 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
     links.onSigners(signers -> asHub().ifPresent(state -> notifySuccessors(state, signers)));
     records.setArbiter(displacements);
     records.onChange(this::recordsChanged);
-    exchange.onReportRequest(
-        () -> {
-          flows.connectedHub().ifPresent(links::fetchInherited);
-          reporter.makeDue();
-          queueUpdate();
-        });
-    exchange.onAcknowledgement(
-        ids -> {
-          links.acknowledge(ids);
-          queueUpdate();
-        });
+    exchange.onReportRequest(() -> {
+      flows.connectedHub().ifPresent(links::fetchInherited);
+      reporter.makeDue();
+      queueUpdate();
+    });
+    exchange.onAcknowledgement(ids -> {
+      links.acknowledge(ids);
+      queueUpdate();
+    });
     membership.assignments().register();
     if (records.state().isPresent()) {
       activate();
@@ -332,9 +330,8 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
   /** Returns the attempt to join, unless it has succeeded. */
   Optional<Joining> unfinishedJoin() {
     return Optional.ofNullable(joining)
-        .filter(
-            attempt ->
-                !attempt.admitted().isDone() || attempt.admitted().isCompletedExceptionally());
+        .filter(attempt ->
+            !attempt.admitted().isDone() || attempt.admitted().isCompletedExceptionally());
   }
 
   /** See {@link Fleet#acknowledge}. */

@@ -185,15 +185,13 @@ public final class FleetServices implements AutoCloseable {
     records
         .state()
         .filter(FleetState::isHub)
-        .ifPresent(
-            state ->
-                member()
-                    .exchange
-                    .samples
-                    .received()
-                    .forEach(
-                        (peer, samples) ->
-                            byName.put(member().reporter.name(state, peer), samples)));
+        .ifPresent(state ->
+            member()
+                .exchange
+                .samples
+                .received()
+                .forEach(
+                    (peer, samples) -> byName.put(member().reporter.name(state, peer), samples)));
     return byName;
   }
 

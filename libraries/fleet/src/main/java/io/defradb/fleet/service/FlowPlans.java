@@ -58,11 +58,10 @@ final class FlowPlans {
   static List<PeerAddresses> hubsOfGroup(FleetState state, Member self) {
     Optional<String> group = state.group(self);
     return otherHubs(state)
-        .filter(
-            hub ->
-                group.isPresent()
-                    && group.equals(
-                        state.group(state.charter().hub(hub.id()).orElseThrow().toMember())))
+        .filter(hub ->
+            group.isPresent()
+                && group.equals(
+                    state.group(state.charter().hub(hub.id()).orElseThrow().toMember())))
         .toList();
   }
 

@@ -52,12 +52,11 @@ final class HubDelays {
     boolean isHub = state.isHub(member.peer());
     return delays.stream()
         .filter(delay -> isHub ? delay.receiver.equals(member.name()) : affects(delay, member))
-        .map(
-            delay ->
-                (isHub ? "it" : "its hub " + delay.receiver)
-                    + " has lacked changes of "
-                    + delay.sender
-                    + " for over a minute")
+        .map(delay ->
+            (isHub ? "it" : "its hub " + delay.receiver)
+                + " has lacked changes of "
+                + delay.sender
+                + " for over a minute")
         .toList();
   }
 

@@ -89,28 +89,25 @@ record HubOperations(FleetMember member, Duration reportWait) implements Fleet {
 
   @Override
   public Plan apply(String yaml, long expectedNumber, Principal caller, Confirmation confirmation) {
-    return member.follower.exclusively(
-        () -> {
-          FleetRecords records = member.membership.records();
-          Signed<Description> base =
-              records.state().map(FleetState::signedDescription).orElse(null);
-          Rollout.Prepared prepared = prepare(yaml, caller);
-          if (expectedNumber != 0 && expectedNumber != prepared.plan().number()) {
-            throw changed();
-          }
-          confirmation.check(prepared.plan().strandings());
-          Plan plan = withRepairs(prepared.plan());
-          if (!plan.equals(prepared.plan())) {
-            repair(prepared.plan().steps().isEmpty());
-          }
-          if (!prepared.plan().steps().isEmpty()) {
-            member.follower.apply(
-                prepared.next()); // so that no member gets what a hub cannot apply
-          }
-          records.exclusively(() -> publish(base, prepared, yaml));
-          member.activate();
-          return plan;
-        });
+    return member.follower.exclusively(() -> {
+      FleetRecords records = member.membership.records();
+      Signed<Description> base = records.state().map(FleetState::signedDescription).orElse(null);
+      Rollout.Prepared prepared = prepare(yaml, caller);
+      if (expectedNumber != 0 && expectedNumber != prepared.plan().number()) {
+        throw changed();
+      }
+      confirmation.check(prepared.plan().strandings());
+      Plan plan = withRepairs(prepared.plan());
+      if (!plan.equals(prepared.plan())) {
+        repair(prepared.plan().steps().isEmpty());
+      }
+      if (!prepared.plan().steps().isEmpty()) {
+        member.follower.apply(prepared.next()); // so that no member gets what a hub cannot apply
+      }
+      records.exclusively(() -> publish(base, prepared, yaml));
+      member.activate();
+      return plan;
+    });
   }
 
   /** Has the description applied again. A new description does that, and may remove an obstacle. */
@@ -239,21 +236,19 @@ record HubOperations(FleetMember member, Duration reportWait) implements Fleet {
     FleetState state = requireHub();
     member.enrolment.admit(
         rejected(state, name)
-            .orElseThrow(
-                () ->
-                    new DefraException(
-                        ErrorCode.INVALID_ARGUMENT,
-                        "this hub has rejected no device with this name since its start; `defradb fleet status` lists the names",
-                        "Name",
-                        name)));
+            .orElseThrow(() ->
+                new DefraException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "this hub has rejected no device with this name since its start; `defradb fleet status` lists the names",
+                    "Name",
+                    name)));
   }
 
   /** Returns the rejected device with a name or peer ID. */
   private Optional<Member> rejected(FleetState state, String name) {
     return member.membership.rejected().byName(roster(state)).entrySet().stream()
-        .filter(
-            it ->
-                it.getKey().equals(name) || it.getValue().claimed().peer().toString().equals(name))
+        .filter(it ->
+            it.getKey().equals(name) || it.getValue().claimed().peer().toString().equals(name))
         .map(it -> it.getValue().claimed())
         .findFirst();
   }
@@ -267,11 +262,10 @@ record HubOperations(FleetMember member, Duration reportWait) implements Fleet {
             .records()
             .state()
             .filter(it -> !it.isHub() && it.member().isPresent())
-            .orElseThrow(
-                () ->
-                    new DefraException(
-                        ErrorCode.INVALID_REQUEST,
-                        "this node is not a device of a fleet; join with `defradb start --join`"));
+            .orElseThrow(() ->
+                new DefraException(
+                    ErrorCode.INVALID_REQUEST,
+                    "this node is not a device of a fleet; join with `defradb start --join`"));
     FleetServices.requireSameFleet(state, parsed);
     CompletionStage<Void> result = member.rejoining.redeem(parsed);
     member.rejoining.start();

@@ -16,12 +16,11 @@ final class HubOutageLog {
 
   /** {@code unreachable} has the names of other hubs on a hub, and "all" on a device. */
   synchronized void poll(Set<String> unreachable) {
-    polls.forEach(
-        (hub, count) -> {
-          if (count >= POLLS_BEFORE_WARNING && !unreachable.contains(hub)) {
-            LOG.atInfo().addKeyValue("Hub", hub).log("The outage of a hub has ended");
-          }
-        });
+    polls.forEach((hub, count) -> {
+      if (count >= POLLS_BEFORE_WARNING && !unreachable.contains(hub)) {
+        LOG.atInfo().addKeyValue("Hub", hub).log("The outage of a hub has ended");
+      }
+    });
     polls.keySet().retainAll(unreachable);
     for (String hub : unreachable) {
       if (polls.merge(hub, 1, Integer::sum) == POLLS_BEFORE_WARNING) {

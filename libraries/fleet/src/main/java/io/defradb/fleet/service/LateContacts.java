@@ -181,13 +181,9 @@ final class LateContacts implements AutoCloseable {
   private void warn(Transaction transaction, LogEntry entry, PeerId peer) {
     String detail = DETAIL + history(peer).name();
     LoggedCollection.active(transaction, entry)
-        .ifPresent(
-            it ->
-                links.warn(
-                    Notice.AFTER_REVOCATION,
-                    it.name(),
-                    Objects.requireNonNull(entry.docId()),
-                    detail));
+        .ifPresent(it ->
+            links.warn(
+                Notice.AFTER_REVOCATION, it.name(), Objects.requireNonNull(entry.docId()), detail));
   }
 
   @Override

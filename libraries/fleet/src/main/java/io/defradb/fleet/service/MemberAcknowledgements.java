@@ -50,13 +50,12 @@ final class MemberAcknowledgements {
         status.members().stream()
             .filter(each -> each.name().equals(name) || each.peerId().equals(name))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new DefraException(
-                        ErrorCode.INVALID_ARGUMENT,
-                        "the fleet has no member with this name; `defradb fleet status` lists the names",
-                        "Name",
-                        name));
+            .orElseThrow(() ->
+                new DefraException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "the fleet has no member with this name; `defradb fleet status` lists the names",
+                    "Name",
+                    name));
     Optional<MemberAccount> account =
         Optional.ofNullable(member.report()).map(MemberReport::account);
     Acknowledgements.check(ids, account.map(MemberAccount::ids).orElse(Set.of()));
@@ -73,12 +72,11 @@ final class MemberAcknowledgements {
             account.orElseThrow().warnings().stream()
                 .filter(it -> ids.contains(it.id()))
                 .map(Warning::text))
-        .forEach(
-            text ->
-                LOG.atInfo()
-                    .addKeyValue("Name", member.name())
-                    .addKeyValue("Entry", text)
-                    .log("Acknowledged an entry of a member"));
+        .forEach(text ->
+            LOG.atInfo()
+                .addKeyValue("Name", member.name())
+                .addKeyValue("Entry", text)
+                .log("Acknowledged an entry of a member"));
     if (peer.equals(state.self())) {
       links.acknowledge(ids);
     }

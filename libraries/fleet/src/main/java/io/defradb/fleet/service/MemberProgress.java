@@ -57,10 +57,8 @@ public final class MemberProgress {
   public boolean isDescribed() {
     return member.unfinishedJoin().isEmpty()
         && state()
-            .filter(
-                state ->
-                    member.follower.hasFollowed(state)
-                        && member.reporter.ownProblems(state).isEmpty())
+            .filter(state ->
+                member.follower.hasFollowed(state) && member.reporter.ownProblems(state).isEmpty())
             .isPresent();
   }
 

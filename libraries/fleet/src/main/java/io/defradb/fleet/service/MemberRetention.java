@@ -106,10 +106,9 @@ record MemberRetention(Retention retention, FleetStore store) {
   List<String> deviating(FleetState state, Member self, Description description) {
     Map<String, RetentionPolicy> current = retention.policies();
     return description.retention(self.role(), self.labels()).stream()
-        .filter(
-            rule ->
-                !rule.policy(self.name(), self.labels(), keepers(state, self, rule))
-                    .equals(current.get(rule.collection())))
+        .filter(rule ->
+            !rule.policy(self.name(), self.labels(), keepers(state, self, rule))
+                .equals(current.get(rule.collection())))
         .map(RetentionRule::collection)
         .toList();
   }

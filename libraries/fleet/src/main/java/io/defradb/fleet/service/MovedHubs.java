@@ -18,20 +18,18 @@ final class MovedHubs {
         .distinct()
         .sorted()
         .filter(group -> hasMoved(state, next, state.hubsOf(group)))
-        .map(
-            group ->
-                "All addresses of the hubs of the group "
-                    + group
-                    + " change, and devices dial only the new addresses. If these are wrong, each device needs a new token. To be safe, list the old address too until the devices have connected.")
+        .map(group ->
+            "All addresses of the hubs of the group "
+                + group
+                + " change, and devices dial only the new addresses. If these are wrong, each device needs a new token. To be safe, list the old address too until the devices have connected.")
         .toList();
   }
 
   private static boolean hasMoved(FleetState state, Description next, List<CharterHub> hubs) {
     return !hubs.isEmpty()
         && hubs.stream()
-            .allMatch(
-                hub ->
-                    Collections.disjoint(
-                        state.addresses(hub).addresses(), FleetState.addresses(next, hub)));
+            .allMatch(hub ->
+                Collections.disjoint(
+                    state.addresses(hub).addresses(), FleetState.addresses(next, hub)));
   }
 }

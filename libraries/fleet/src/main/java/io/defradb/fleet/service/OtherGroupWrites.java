@@ -119,12 +119,11 @@ final class OtherGroupWrites {
 
   private void resolve(String name, HubGroupRouting routing) {
     List<DocId> ended =
-        database.read(
-            transaction ->
-                new NoticeStore(transaction)
-                    .named(Notice.OTHER_GROUP, name).stream()
-                        .filter(isForOthers(transaction, name, routing).negate())
-                        .toList());
+        database.read(transaction ->
+            new NoticeStore(transaction)
+                .named(Notice.OTHER_GROUP, name).stream()
+                    .filter(isForOthers(transaction, name, routing).negate())
+                    .toList());
     if (!ended.isEmpty()) {
       ConflictRetry.OWN.commit(
           database, it -> new NoticeStore(it).resolve(Notice.OTHER_GROUP, name, ended));
@@ -137,13 +136,12 @@ final class OtherGroupWrites {
     LogBatch batch;
     try (Transaction transaction = database.begin(true)) {
       batch = LogBatch.read(transaction, POSITION.get(transaction.local()).orElse(0L));
-      names.forEach(
-          name ->
-              found.put(
-                  name,
-                  written(transaction, batch, name).stream()
-                      .filter(isForOthers(transaction, name, routing))
-                      .toList()));
+      names.forEach(name ->
+          found.put(
+              name,
+              written(transaction, batch, name).stream()
+                  .filter(isForOthers(transaction, name, routing))
+                  .toList()));
     }
     if (!batch.entries().isEmpty()) {
       ConflictRetry.OWN.commit(

@@ -163,9 +163,8 @@ final class Reporter {
     return running == null
         ? state
             .mqtt()
-            .map(
-                any ->
-                    "it stores no MQTT messages, because only a node with the library defradb-mqtt can subscribe")
+            .map(any ->
+                "it stores no MQTT messages, because only a node with the library defradb-mqtt can subscribe")
         : Optional.of(running.status().problem())
             .filter(it -> !it.isEmpty())
             .map(it -> "MQTT: " + it);
@@ -191,13 +190,12 @@ final class Reporter {
   private List<SyncProblem> linkProblems(FlowStatus status) {
     Instant recently = membership.clock().instant().minus(LINK_TIME);
     List<SyncProblem> problems = new ArrayList<>(status.problems());
-    problems.removeIf(
-        problem ->
-            problem.cause().equals(Notice.UNREACHABLE.label())
-                && membership
-                    .presence(PeerId.parse(problem.peer()))
-                    .filter(presence -> presence.since().isAfter(recently))
-                    .isPresent());
+    problems.removeIf(problem ->
+        problem.cause().equals(Notice.UNREACHABLE.label())
+            && membership
+                .presence(PeerId.parse(problem.peer()))
+                .filter(presence -> presence.since().isAfter(recently))
+                .isPresent());
     return problems;
   }
 
@@ -241,10 +239,9 @@ final class Reporter {
           .add(problem);
     }
     return kinds.values().stream()
-        .map(
-            same ->
-                withHubName(state, same.get(0))
-                    + (same.size() == 1 ? "" : " (and at least " + (same.size() - 1) + " more)"))
+        .map(same ->
+            withHubName(state, same.get(0))
+                + (same.size() == 1 ? "" : " (and at least " + (same.size() - 1) + " more)"))
         .toList();
   }
 

@@ -97,12 +97,11 @@ final class RestoredAccount implements ReportMarks {
     missing =
         store
             .database()
-            .read(
-                it ->
-                    lost.stream()
-                        .filter(commit -> isOnlyLoss(commit, lost, it))
-                        .map(NewestCommit::cid)
-                        .toList());
+            .read(it ->
+                lost.stream()
+                    .filter(commit -> isOnlyLoss(commit, lost, it))
+                    .map(NewestCommit::cid)
+                    .toList());
     store.write(toChanges(mark.number()));
     number = mark.number();
   }

@@ -68,14 +68,13 @@ record RevokedBacklogs(FleetMember member, FleetState state) {
         .filter(it -> it.reason().equals(NewestCommit.PENDING))
         .forEach(it -> newest.put(it.collection(), it.docId()));
     return account.pending().stream()
-        .map(
-            part ->
-                isLarge(revoked, part)
-                    ? part
-                    : new PendingDocuments(
-                        part.collection(),
-                        part.count(),
-                        newest.getOrDefault(part.collection(), part.sample())))
+        .map(part ->
+            isLarge(revoked, part)
+                ? part
+                : new PendingDocuments(
+                    part.collection(),
+                    part.count(),
+                    newest.getOrDefault(part.collection(), part.sample())))
         .toList();
   }
 

@@ -42,14 +42,13 @@ record StatusView(
       var hubDelays = new HubDelays(state, membership, report);
       new Roster(state, membership.registry())
           .byName()
-          .forEach(
-              (name, member) -> {
-                List<String> delays = hubDelays.of(member);
-                members.add(
-                    member.peer().equals(state.self())
-                        ? own(state, report, delays)
-                        : other(state, name, member, delays));
-              });
+          .forEach((name, member) -> {
+            List<String> delays = hubDelays.of(member);
+            members.add(
+                member.peer().equals(state.self())
+                    ? own(state, report, delays)
+                    : other(state, name, member, delays));
+          });
       addFormerHubs(state, members);
       addListed(state, members);
       addRejected(state, members);
@@ -116,10 +115,9 @@ record StatusView(
         .registry()
         .history(peer)
         .map(MemberHistory::lateContact)
-        .map(
-            until ->
-                "after its revocation, it may have read and written at a hub that did not know of it, until "
-                    + until)
+        .map(until ->
+            "after its revocation, it may have read and written at a hub that did not know of it, until "
+                + until)
         .ifPresent(findings::add);
     MemberStatus.State summary;
     if (state.isRevoked(peer)) {
@@ -200,26 +198,25 @@ record StatusView(
     membership
         .rejected()
         .byName(new Roster(state, membership.registry()))
-        .forEach(
-            (name, attempt) -> {
-              Member claimed = attempt.claimed();
-              String problem =
-                  "this hub rejects the device, because only a revoked hub has certified it. If it is yours, run `defradb fleet admit "
-                      + name
-                      + "`; otherwise revoke it";
-              members.add(
-                  new MemberStatus(
-                      name,
-                      claimed.peer().toString(),
-                      claimed.role(),
-                      claimed.labels(),
-                      state.group(claimed).orElse(""),
-                      MemberStatus.State.FAILING,
-                      hub,
-                      attempt.time(),
-                      null,
-                      Joining.report("", problem)));
-            });
+        .forEach((name, attempt) -> {
+          Member claimed = attempt.claimed();
+          String problem =
+              "this hub rejects the device, because only a revoked hub has certified it. If it is yours, run `defradb fleet admit "
+                  + name
+                  + "`; otherwise revoke it";
+          members.add(
+              new MemberStatus(
+                  name,
+                  claimed.peer().toString(),
+                  claimed.role(),
+                  claimed.labels(),
+                  state.group(claimed).orElse(""),
+                  MemberStatus.State.FAILING,
+                  hub,
+                  attempt.time(),
+                  null,
+                  Joining.report("", problem)));
+        });
   }
 
   /** Adds the listed peers, of which this hub knows only its own connections and pushes. */

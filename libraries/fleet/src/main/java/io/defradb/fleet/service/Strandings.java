@@ -110,15 +110,13 @@ record Strandings(FleetMember member, FleetState state, Duration reportWait) {
       Description current, Member before, Description next, Member after) {
     List<String> collections =
         current.collections().stream()
-            .filter(
-                name ->
-                    sent(current, before, name)
-                        .filter(
-                            old ->
-                                sent(next, after, name)
-                                    .filter(now -> FilterImplication.holds(old, now))
-                                    .isEmpty())
-                        .isPresent())
+            .filter(name ->
+                sent(current, before, name)
+                    .filter(old ->
+                        sent(next, after, name)
+                            .filter(now -> FilterImplication.holds(old, now))
+                            .isEmpty())
+                    .isPresent())
             .toList();
     return collections.isEmpty()
         ? Optional.empty()
@@ -144,9 +142,8 @@ record Strandings(FleetMember member, FleetState state, Duration reportWait) {
   private List<Stranding> find(Map<Member, String> effects) {
     Set<PeerId> unanswered = awaitReports(effects.keySet());
     return effects.entrySet().stream()
-        .flatMap(
-            it ->
-                judge(it.getKey(), it.getValue(), unanswered.contains(it.getKey().peer())).stream())
+        .flatMap(it ->
+            judge(it.getKey(), it.getValue(), unanswered.contains(it.getKey().peer())).stream())
         .sorted(
             Comparator.comparing((Stranding it) -> !it.isKnown()).thenComparing(Stranding::member))
         .limit(LISTED_MAX)
@@ -178,9 +175,8 @@ record Strandings(FleetMember member, FleetState state, Duration reportWait) {
         member.membership.presences(state, affected.peer()).stream()
             .filter(any -> !isHere)
             .findFirst()
-            .map(
-                it ->
-                    " is connected to " + it.hub() + ", and only that hub can ask for a new report")
+            .map(it ->
+                " is connected to " + it.hub() + ", and only that hub can ask for a new report")
             .orElseGet(() -> " has not reported" + since(affected.peer()));
     return Optional.of(
         new Stranding(name, false, 0, name + cause + ", so its backlog is unknown. " + effect));

@@ -33,14 +33,13 @@ final class SuppliedNeighbours {
       store
           .database()
           .read(transaction -> new PeerRecords(transaction.local()).contacts())
-          .forEach(
-              (id, contact) -> {
-                PeerId peer = PeerId.parse(id);
-                long seq = contact.lastSeq() == PeerRecords.CONNECTED ? end : contact.lastSeq();
-                if (state.isRevoked(peer) && !found.contains(peer) && !flows.isPushed(seq)) {
-                  add(peer);
-                }
-              });
+          .forEach((id, contact) -> {
+            PeerId peer = PeerId.parse(id);
+            long seq = contact.lastSeq() == PeerRecords.CONNECTED ? end : contact.lastSeq();
+            if (state.isRevoked(peer) && !found.contains(peer) && !flows.isPushed(seq)) {
+              add(peer);
+            }
+          });
     }
     return found.stream().map(PeerId::toString).toList();
   }

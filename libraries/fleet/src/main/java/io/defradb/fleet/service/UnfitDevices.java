@@ -24,10 +24,9 @@ final class UnfitDevices {
     }
     return affected.entrySet().stream()
         .limit(WARNINGS_MAX)
-        .map(
-            it ->
-                "The description does not fit %s (devices: %s). %s"
-                    .formatted(it.getValue().first(), it.getValue().size(), it.getKey()))
+        .map(it ->
+            "The description does not fit %s (devices: %s). %s"
+                .formatted(it.getValue().first(), it.getValue().size(), it.getKey()))
         .toList();
   }
 }

@@ -94,11 +94,10 @@ public final class FleetRecords {
   /** Returns the current records. Throws {@code INVALID_REQUEST} outside a fleet. */
   public FleetState require() {
     return state()
-        .orElseThrow(
-            () ->
-                new DefraException(
-                    ErrorCode.INVALID_REQUEST,
-                    "this node belongs to no fleet; create one with `defradb fleet apply`"));
+        .orElseThrow(() ->
+            new DefraException(
+                ErrorCode.INVALID_REQUEST,
+                "this node belongs to no fleet; create one with `defradb fleet apply`"));
   }
 
   /** Registers a listener for changes. It must not block. */

@@ -118,11 +118,10 @@ public record FleetState(
   public Optional<MqttSource> mqtt() {
     try {
       return member()
-          .flatMap(
-              self ->
-                  description()
-                      .flatMap(it -> it.mqtt(self.role(), self.name(), self.labels()))
-                      .map(it -> it.orClientId(clientId(self.name()))));
+          .flatMap(self ->
+              description()
+                  .flatMap(it -> it.mqtt(self.role(), self.name(), self.labels()))
+                  .map(it -> it.orClientId(clientId(self.name()))));
     } catch (DefraException reportedByProblems) {
       return Optional.empty();
     }

@@ -43,10 +43,8 @@ public record FleetFile(
     Map<String, String> policies = new LinkedHashMap<>();
     file.get("policies")
         .map()
-        .forEach(
-            (key, policy) ->
-                policies.put(
-                    key, policy.entries() == null ? policy.text() : policy.json().toString()));
+        .forEach((key, policy) ->
+            policies.put(key, policy.entries() == null ? policy.text() : policy.json().toString()));
     List<CollectionDraft> types = types(file.get("schema"), policies.keySet());
     List<Hub> hubs = MemberReader.hubs(file.get("hubs"));
     var reader = new FlowReader(file, types);

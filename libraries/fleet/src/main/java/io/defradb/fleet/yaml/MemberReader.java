@@ -138,13 +138,12 @@ final class MemberReader {
     Map<String, List<String>> selector = new TreeMap<>();
     labels
         .map()
-        .forEach(
-            (label, values) -> {
-              if (values.list().isEmpty()) {
-                throw values.error(label + " needs a value");
-              }
-              selector.put(label, values.list().stream().map(YamlValue::text).toList());
-            });
+        .forEach((label, values) -> {
+          if (values.list().isEmpty()) {
+            throw values.error(label + " needs a value");
+          }
+          selector.put(label, values.list().stream().map(YamlValue::text).toList());
+        });
     return selector;
   }
 

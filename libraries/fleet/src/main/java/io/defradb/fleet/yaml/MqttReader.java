@@ -37,17 +37,15 @@ public final class MqttReader {
     YamlValue entry = file.has("mqtt") && file.map().size() == 1 ? file.get("mqtt") : file;
     entry.allowKeys("broker", "version", "qos", "clientId", "topics");
     MqttSource source = source(entry, (rule, topic) -> {});
-    return entry.check(
-        () ->
-            source.filled(
-                text -> {
-                  if (new Operand(text, FieldKind.STRING, false).isVariable()) {
-                    throw new DefraException(
-                        ErrorCode.INVALID_ARGUMENT,
-                        "only a fleet fills the placeholders in " + Quotation.of(text));
-                  }
-                  return text;
-                }));
+    return entry.check(() ->
+        source.filled(text -> {
+          if (new Operand(text, FieldKind.STRING, false).isVariable()) {
+            throw new DefraException(
+                ErrorCode.INVALID_ARGUMENT,
+                "only a fleet fills the placeholders in " + Quotation.of(text));
+          }
+          return text;
+        }));
   }
 
   static List<MqttRule> rules(YamlValue entries, List<CollectionDraft> types, Set<String> roles) {
@@ -98,11 +96,10 @@ public final class MqttReader {
             key, declared.generated(), declared.decimals(), declared.logicalTypes());
     topic
         .get("topic")
-        .check(
-            () -> {
-              rule.check(kinds, identity);
-              return rule;
-            });
+        .check(() -> {
+          rule.check(kinds, identity);
+          return rule;
+        });
   }
 
   /** {@code check} receives each rule that has a collection. */
@@ -155,11 +152,10 @@ public final class MqttReader {
         .map(
             it -> new Trial(it.source(labels.getOrDefault("name", "device"), labels), file.types()))
         .min(Comparator.comparing(it -> new RuleOrder(it.source().topics()).find(topic).isEmpty()))
-        .orElseThrow(
-            () ->
-                new DefraException(
-                    ErrorCode.INVALID_ARGUMENT,
-                    "no entry under mqtt selects a member with these labels"));
+        .orElseThrow(() ->
+            new DefraException(
+                ErrorCode.INVALID_ARGUMENT,
+                "no entry under mqtt selects a member with these labels"));
   }
 
   /** The rules to try, and the types that their file declares. */
@@ -229,15 +225,14 @@ public final class MqttReader {
     } else {
       value
           .map()
-          .forEach(
-              (name, path) ->
-                  paths.put(
-                      name,
-                      path.items() == null
-                          ? path.text()
-                          : path.list().stream()
-                              .map(YamlValue::text)
-                              .collect(Collectors.joining(TopicRule.OR))));
+          .forEach((name, path) ->
+              paths.put(
+                  name,
+                  path.items() == null
+                      ? path.text()
+                      : path.list().stream()
+                          .map(YamlValue::text)
+                          .collect(Collectors.joining(TopicRule.OR))));
     }
     if (paths.isEmpty()) {
       throw value.error("fields needs a value");

@@ -40,24 +40,19 @@ class TopicFilterTest {
     paths(List.of("a", "b", "+", "#", "$s"), 3).stream()
         .filter(it -> !it.contains("#/"))
         .forEach(it -> filters.put(it, matches(it)));
-    filters.forEach(
-        (text, topics) -> {
-          TopicFilter filter = TopicFilter.parse(text);
-          assertThat(
-                  TOPICS.stream()
-                      .filter(it -> filter.match(it) != null)
-                      .collect(Collectors.toSet()))
-              .as(text)
-              .isEqualTo(topics);
-          filters.forEach(
-              (other, theirs) -> {
-                assertThat(filter.overlaps(TopicFilter.parse(other)))
-                    .as("%s overlaps %s", text, other)
-                    .isEqualTo(!Collections.disjoint(topics, theirs));
-                assertThat(!filter.covers(TopicFilter.parse(other)) || topics.containsAll(theirs))
-                    .as("%s covers %s", text, other)
-                    .isTrue();
-              });
-        });
+    filters.forEach((text, topics) -> {
+      TopicFilter filter = TopicFilter.parse(text);
+      assertThat(TOPICS.stream().filter(it -> filter.match(it) != null).collect(Collectors.toSet()))
+          .as(text)
+          .isEqualTo(topics);
+      filters.forEach((other, theirs) -> {
+        assertThat(filter.overlaps(TopicFilter.parse(other)))
+            .as("%s overlaps %s", text, other)
+            .isEqualTo(!Collections.disjoint(topics, theirs));
+        assertThat(!filter.covers(TopicFilter.parse(other)) || topics.containsAll(theirs))
+            .as("%s covers %s", text, other)
+            .isTrue();
+      });
+    });
   }
 }

@@ -49,26 +49,24 @@ class RolloutTest {
 
   private static List<String> ids(TestMember member) {
     return member.versions().stream()
-        .map(
-            it ->
-                it.name()
-                    + it.collectionId()
-                    + it.versionId()
-                    + it.policy()
-                    + (it.isActive() ? it.identity() : "")
-                    + it.isActive()
-                    + it.indexes().stream()
-                        .filter(index -> it.isActive())
-                        .map(index -> TypeComparison.signature(it, index))
+        .map(it ->
+            it.name()
+                + it.collectionId()
+                + it.versionId()
+                + it.policy()
+                + (it.isActive() ? it.identity() : "")
+                + it.isActive()
+                + it.indexes().stream()
+                    .filter(index -> it.isActive())
+                    .map(index -> TypeComparison.signature(it, index))
+                    .sorted()
+                    .toList()
+                + (it.isActive()
+                    ? it.fields().stream()
+                        .map(field -> field.name() + field.relationName() + field.defaultValue())
                         .sorted()
                         .toList()
-                    + (it.isActive()
-                        ? it.fields().stream()
-                            .map(
-                                field -> field.name() + field.relationName() + field.defaultValue())
-                            .sorted()
-                            .toList()
-                        : ""))
+                    : ""))
         .toList();
   }
 
@@ -281,10 +279,8 @@ class RolloutTest {
     hub.publish(yaml);
     assertThatThrownBy(() -> hub.prepare(yaml.replace("name: f", "name: g")))
         .hasMessageContaining("cannot be renamed");
-    assertThatThrownBy(
-            () ->
-                hub.prepare(
-                    yaml + "flows: [{collection: A, direction: up, filter: {x: {_near: 1}}}]"))
+    assertThatThrownBy(() ->
+            hub.prepare(yaml + "flows: [{collection: A, direction: up, filter: {x: {_near: 1}}}]"))
         .hasMessageContaining("is invalid for A")
         .hasMessageContaining("_near");
   }
@@ -310,11 +306,10 @@ class RolloutTest {
     Rollout.Result joined = device.apply(description);
 
     boolean isKept =
-        hub.transact(
-            it ->
-                it.documents(Principal.NODE)
-                    .get(it.catalog().requireByName("A"), kept, false)
-                    .isPresent());
+        hub.transact(it ->
+            it.documents(Principal.NODE)
+                .get(it.catalog().requireByName("A"), kept, false)
+                .isPresent());
     assertThat(isKept).isTrue();
     assertThat(hub.type("Local")).isEqualTo(local);
     assertThat(hub.type("A").indexes()).hasSize(1);
@@ -338,10 +333,8 @@ class RolloutTest {
     device.apply(hub.publish(file(PROTECTED) + POLICIES).next());
     assertThat(device.type("S").policy()).isEqualTo(new CollectionVersion.Policy(id, "r"));
 
-    device.transact(
-        it ->
-            it.access()
-                .addPolicy(new Principal("did:key:a"), POLICY.replace("name: p", "name: own")));
+    device.transact(it ->
+        it.access().addPolicy(new Principal("did:key:a"), POLICY.replace("name: p", "name: own")));
     device.apply(
         hub.publish(
                 file(PROTECTED + " type T @policy(id: \"q\", resource: \"r\") { x: Int }")

@@ -72,13 +72,10 @@ final class TestMember implements AutoCloseable {
   }
 
   DocId create(String type, Map<String, Value> values) {
-    return transact(
-        it ->
-            it.writer(Principal.NODE)
-                .create(
-                    it.catalog().requireByName(type),
-                    values,
-                    new EncryptionChoice(false, Set.of())));
+    return transact(it ->
+        it.writer(Principal.NODE)
+            .create(
+                it.catalog().requireByName(type), values, new EncryptionChoice(false, Set.of())));
   }
 
   long count(String type) {

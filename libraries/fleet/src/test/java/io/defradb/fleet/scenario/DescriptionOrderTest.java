@@ -36,11 +36,11 @@ class DescriptionOrderTest {
 
   private static String file(String fields, String flows) {
     return """
-        name: plants
-        hubs: [{name: hub-a}, {name: hub-b}]
-        schema: "type Reading { value: Int %s } type Price { cents: Int }"
-        flows: [{collection: Reading, direction: up} %s]
-        """
+    name: plants
+    hubs: [{name: hub-a}, {name: hub-b}]
+    schema: "type Reading { value: Int %s } type Price { cents: Int }"
+    flows: [{collection: Reading, direction: up} %s]
+    """
         .formatted(fields, flows);
   }
 

@@ -30,7 +30,8 @@ class FirstIncrementTest {
         .execute(
             """
             mutation { upsert_Day(filter: {name: {_eq: "today"}},
-              create: {name: "today", n: %d}, update: {n: %d}) { n } }"""
+              create: {name: "today", n: %d}, update: {n: %d}) { n } }\
+            """
                 .formatted(created, added));
   }
 

@@ -119,11 +119,10 @@ class FleetAccountTest {
     update(north, "Reading", docId, "{'value':2}");
     awaitEntries("left_filter Reading 1");
 
-    offline(
-        () -> {
-          SimulatedFleet.apply(hub, YAML.replace(READING_FLOW, READING_FLOW.replace("up", "down")));
-          update(hub, "Reading", docId, "{'site':'north'}");
-        });
+    offline(() -> {
+      SimulatedFleet.apply(hub, YAML.replace(READING_FLOW, READING_FLOW.replace("up", "down")));
+      update(hub, "Reading", docId, "{'site':'north'}");
+    });
 
     awaitEntries("no_flow Reading 1");
   }
@@ -262,14 +261,13 @@ class FleetAccountTest {
     DocId reading = create(north, "Reading", "{'site':'north','value':1}");
     SimulatedDisk.Copy beforeThePush = north.disk().copy();
     settle();
-    offline(
-        () -> {
-          north.kill();
-          north.disk().restore(beforeThePush);
-          north.start();
-          north.replica().delete("Reading", reading);
-          assertThat(account().pending()).isOne();
-        });
+    offline(() -> {
+      north.kill();
+      north.disk().restore(beforeThePush);
+      north.start();
+      north.replica().delete("Reading", reading);
+      assertThat(account().pending()).isOne();
+    });
 
     fleet.await("it has arrived", () -> account().pending() == 0);
     assertThat(hub.replica().state().get("Reading"))
@@ -278,12 +276,11 @@ class FleetAccountTest {
 
   @Test
   void givenAnOfflineReadingThatIsMovedOut_whenItIsDeleted_thenTheHubGetsNoLiveDocument() {
-    offline(
-        () -> {
-          DocId reading = create(north, "Reading", "{'site':'north','value':1}");
-          update(north, "Reading", reading, "{'site':'south'}");
-          north.replica().delete("Reading", reading);
-        });
+    offline(() -> {
+      DocId reading = create(north, "Reading", "{'site':'north','value':1}");
+      update(north, "Reading", reading, "{'site':'south'}");
+      north.replica().delete("Reading", reading);
+    });
     settle();
 
     assertThat(account().pending()).isZero();
@@ -324,11 +321,10 @@ class FleetAccountTest {
     // The rate delays the push that follows this large commit.
     update(north, "Task", task, "{'text':'" + "d".repeat(60_000) + "'}");
     fleet.await("it has arrived", () -> account().pending() == 0);
-    offline(
-        () -> {
-          fleet.run(Duration.ofSeconds(5));
-          update(north, "Task", task, "{'site':'south','text':'e'}");
-        });
+    offline(() -> {
+      fleet.run(Duration.ofSeconds(5));
+      update(north, "Task", task, "{'site':'south','text':'e'}");
+    });
     fleet.await("it has cut", () -> north.retention().summaries().get(0).cutCommits() > 0);
     assertThat(account().pending()).isOne();
 
@@ -340,13 +336,11 @@ class FleetAccountTest {
   void givenDeliveredAndUnsentReadings_whenTheirFlowIsRemoved_thenOnlyTheUnsentAreWithheld() {
     create(north, "Reading", "{'site':'north','value':1}");
     fleet.await("the first has arrived", () -> account().pending() == 0);
-    offline(
-        () -> {
-          create(north, "Reading", "{'site':'north','value':2}");
-          assertThat(account().pending()).isOne();
-          SimulatedFleet.apply(
-              hub, YAML.replace(READING_FLOW, "direction: down, filter: site = x"));
-        });
+    offline(() -> {
+      create(north, "Reading", "{'site':'north','value':2}");
+      assertThat(account().pending()).isOne();
+      SimulatedFleet.apply(hub, YAML.replace(READING_FLOW, "direction: down, filter: site = x"));
+    });
 
     awaitEntries("no_flow Reading 1");
     assertThat(count(hub, "Reading")).isOne();
@@ -354,21 +348,19 @@ class FleetAccountTest {
 
   @Test
   void givenAReadingThatArrivedWithoutAnAcknowledgement_whenItsFlowEnds_thenItIsNotWithheld() {
-    offline(
-        () -> {
-          DocId arrived = create(north, "Reading", "{'site':'north','value':1}");
-          create(north, "Reading", "{'site':'north','value':2}");
-          Cid head =
-              north
-                  .replica()
-                  .database()
-                  .read(it -> it.commits().compositeHeads(arrived))
-                  .orElseThrow()
-                  .get(0);
-          hub.replica().merge("Reading", head, north.replica().below(head));
-          SimulatedFleet.apply(
-              hub, YAML.replace(READING_FLOW, "direction: down, filter: site = x"));
-        });
+    offline(() -> {
+      DocId arrived = create(north, "Reading", "{'site':'north','value':1}");
+      create(north, "Reading", "{'site':'north','value':2}");
+      Cid head =
+          north
+              .replica()
+              .database()
+              .read(it -> it.commits().compositeHeads(arrived))
+              .orElseThrow()
+              .get(0);
+      hub.replica().merge("Reading", head, north.replica().below(head));
+      SimulatedFleet.apply(hub, YAML.replace(READING_FLOW, "direction: down, filter: site = x"));
+    });
 
     awaitEntries("no_flow Reading 1");
   }
@@ -380,14 +372,12 @@ class FleetAccountTest {
     settle();
     north.kill();
     north.disk().restore(beforeThePush);
-    offline(
-        () -> {
-          north.start();
-          north.replica().delete("Reading", arrived);
-          north.replica().delete("Reading", create(north, "Reading", "{'site':'north'}"));
-          SimulatedFleet.apply(
-              hub, YAML.replace(READING_FLOW, "direction: down, filter: site = x"));
-        });
+    offline(() -> {
+      north.start();
+      north.replica().delete("Reading", arrived);
+      north.replica().delete("Reading", create(north, "Reading", "{'site':'north'}"));
+      SimulatedFleet.apply(hub, YAML.replace(READING_FLOW, "direction: down, filter: site = x"));
+    });
 
     awaitEntries("no_flow Reading 1");
     assertThat(account().entries().get(0).samples()).containsExactly(arrived.text());
@@ -468,13 +458,12 @@ class FleetAccountTest {
       awaitEntries();
     }
 
-    offline(
-        () -> {
-          hub.kill();
-          hub.disk().restore(copy);
-          hub.start();
-          SimulatedFleet.apply(hub, narrowed);
-        });
+    offline(() -> {
+      hub.kill();
+      hub.disk().restore(copy);
+      hub.start();
+      SimulatedFleet.apply(hub, narrowed);
+    });
 
     awaitEntries("no_flow Reading 1");
     assertThat(count(hub, "Reading")).isOne();
@@ -494,13 +483,12 @@ class FleetAccountTest {
     SimulatedFleet.apply(hub, narrowed);
     awaitEntries();
 
-    offline(
-        () -> {
-          hub.kill();
-          hub.disk().restore(copy);
-          hub.start();
-          SimulatedFleet.apply(hub, narrowed);
-        });
+    offline(() -> {
+      hub.kill();
+      hub.disk().restore(copy);
+      hub.start();
+      SimulatedFleet.apply(hub, narrowed);
+    });
 
     awaitEntries("return_rejected Task 1");
   }
@@ -534,11 +522,10 @@ class FleetAccountTest {
   @Test
   void givenAnErasedKey_whenAnOfflineDeviceCreatesIt_thenTheWriteIsLost() {
     DocId badge = create(hub, "Badge", "{'no':'7','holder':'former'}");
-    offline(
-        () -> {
-          hub.erasures().order("Badge", List.of(badge.text()), Principal.NODE, false);
-          create(north, "Badge", "{'no':'7','holder':'new'}");
-        });
+    offline(() -> {
+      hub.erasures().order("Badge", List.of(badge.text()), Principal.NODE, false);
+      create(north, "Badge", "{'no':'7','holder':'new'}");
+    });
 
     awaitEntries("erased Badge 1");
     assertThat(count(north, "Badge")).isZero();
@@ -576,12 +563,11 @@ class FleetAccountTest {
     DocId merged = create(hub, "Task", "{'site':'north','text':'b'}");
     DocId seen = create(north, "Task", "{'site':'north','text':'c'}");
     settle();
-    offline(
-        () -> {
-          List.of(deleted, merged).forEach(task -> update(north, "Task", task, "{'text':'d'}"));
-          update(hub, "Task", merged, "{'text':'z'}");
-          List.of(deleted, seen).forEach(task -> hub.replica().delete("Task", task));
-        });
+    offline(() -> {
+      List.of(deleted, merged).forEach(task -> update(north, "Task", task, "{'text':'d'}"));
+      update(hub, "Task", merged, "{'text':'z'}");
+      List.of(deleted, seen).forEach(task -> hub.replica().delete("Task", task));
+    });
 
     awaitEntries("deleted_document Task 1");
     assertThat(account().entries().get(0).samples()).containsExactly(deleted.text());
@@ -594,11 +580,10 @@ class FleetAccountTest {
     settle();
     assertThatThrownBy(() -> north.retention().truncate("Reading", Principal.NODE, false))
         .hasMessageContaining("have not been delivered");
-    offline(
-        () -> {
-          create(north, "Reading", "{'site':'north','value':3}");
-          north.retention().truncate("Reading", Principal.NODE, true);
-        });
+    offline(() -> {
+      create(north, "Reading", "{'site':'north','value':3}");
+      north.retention().truncate("Reading", Principal.NODE, true);
+    });
 
     awaitEntries("dropped_unconfirmed Reading 2");
   }
@@ -622,19 +607,18 @@ class FleetAccountTest {
     SimulatedFleet.apply(
         hub, YAML + "retention: [{collection: Badge, maxSize: 1MB, dropUnconfirmed: true}]");
     settle();
-    offline(
-        () -> {
-          var random = new Random(1);
-          var holder = new byte[10_000];
-          for (int i = 0; i < 150; i++) {
-            random.nextBytes(holder);
-            create(
-                north,
-                "Badge",
-                "{'no':'" + i + "','holder':'" + HexFormat.of().formatHex(holder) + "'}");
-            fleet.run(Duration.ofSeconds(1));
-          }
-        });
+    offline(() -> {
+      var random = new Random(1);
+      var holder = new byte[10_000];
+      for (int i = 0; i < 150; i++) {
+        random.nextBytes(holder);
+        create(
+            north,
+            "Badge",
+            "{'no':'" + i + "','holder':'" + HexFormat.of().formatHex(holder) + "'}");
+        fleet.run(Duration.ofSeconds(1));
+      }
+    });
 
     fleet.await("the rest has arrived", () -> account().pending() == 0);
     assertThat(count(hub, "Badge")).isLessThan(150);
@@ -645,13 +629,12 @@ class FleetAccountTest {
   void givenAPendingBadge_whenItsCollectionIsDropped_thenItIsLost() {
     create(north, "Badge", "{'no':'1'}");
     settle();
-    offline(
-        () -> {
-          create(north, "Badge", "{'no':'2'}");
-          ConflictRetry.OWN.commit(
-              north.replica().database(),
-              it -> new CollectionEditor().remove(it, Principal.NODE, List.of("Badge"), true));
-        });
+    offline(() -> {
+      create(north, "Badge", "{'no':'2'}");
+      ConflictRetry.OWN.commit(
+          north.replica().database(),
+          it -> new CollectionEditor().remove(it, Principal.NODE, List.of("Badge"), true));
+    });
 
     assertThat(entries()).containsExactly("collection_dropped Badge 1");
   }

@@ -570,10 +570,8 @@ class FleetCheckTest {
     join("reader", "north");
     extend(pump, "generatedId: String a: Int b: Int c: Int d: Int");
     IntStream.range(0, 1001)
-        .forEach(
-            i ->
-                pump.replica()
-                    .create(NOTE, "{\"generatedId\":\"" + i + "\"}", EncryptionChoice.NONE));
+        .forEach(i ->
+            pump.replica().create(NOTE, "{\"generatedId\":\"" + i + "\"}", EncryptionChoice.NONE));
     settle();
     assertEqual(check());
 
@@ -650,10 +648,8 @@ class FleetCheckTest {
     assertThatThrownBy(
             () -> hub.fleet().check(new Request(List.of("nobody"), Map.of(), List.of(), false, 1)))
         .hasMessageContaining("no such member");
-    assertThatThrownBy(
-            () ->
-                hub.fleet()
-                    .check(new Request(List.of(), Map.of("site", "typo"), List.of(), false, 1)))
+    assertThatThrownBy(() ->
+            hub.fleet().check(new Request(List.of(), Map.of("site", "typo"), List.of(), false, 1)))
         .hasMessageContaining("no active member");
   }
 

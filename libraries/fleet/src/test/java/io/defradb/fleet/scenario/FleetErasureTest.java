@@ -95,10 +95,9 @@ class FleetErasureTest {
 
   private void awaitComplete(SimulatedMember viewer, String order) {
     boolean isComplete =
-        fleet.runUntil(
-            () ->
-                viewer.erasures().list("", 10).stream()
-                    .anyMatch(status -> status.order().id().equals(order) && status.isComplete()));
+        fleet.runUntil(() ->
+            viewer.erasures().list("", 10).stream()
+                .anyMatch(status -> status.order().id().equals(order) && status.isComplete()));
     assertThat(isComplete).as("%s", viewer.erasures().list("", 10)).isTrue();
   }
 

@@ -86,10 +86,9 @@ class FleetFieldsTest {
         .hub
         .replica()
         .database()
-        .read(
-            it ->
-                it.fields(new Principal(reader.did()))
-                    .mayRead(it.catalog().requireByName("Employee"), ann, "review"));
+        .read(it ->
+            it.fields(new Principal(reader.did()))
+                .mayRead(it.catalog().requireByName("Employee"), ann, "review"));
   }
 
   @Test
@@ -153,14 +152,13 @@ class FleetFieldsTest {
         kiosk
             .host()
             .connect(fleet.hub.addresses())
-            .thenCompose(
-                open ->
-                    new RpcClient(kiosk.host())
-                        .call(
-                            fleet.hub.id(),
-                            FieldKeyExchange.REQUEST,
-                            Bytes.wrap(request.toBytes()),
-                            Duration.ofSeconds(10)))
+            .thenCompose(open ->
+                new RpcClient(kiosk.host())
+                    .call(
+                        fleet.hub.id(),
+                        FieldKeyExchange.REQUEST,
+                        Bytes.wrap(request.toBytes()),
+                        Duration.ofSeconds(10)))
             .toCompletableFuture();
     fleet.await("the hub has responded", response::isDone);
     return text(response.join());
@@ -217,19 +215,16 @@ class FleetFieldsTest {
     assertThatThrownBy(
             () -> SimulatedFleet.apply(fleet.hub, YAML.replace("read: \"read_pay\", ", "")))
         .hasMessageContaining("the @permission of Employee.review cannot change");
-    assertThatThrownBy(
-            () ->
-                SimulatedFleet.apply(
-                    fleet.hub,
-                    YAML.replace(
-                        "name: String", "name: String a: Int @permission(read: \"typo\")")))
+    assertThatThrownBy(() ->
+            SimulatedFleet.apply(
+                fleet.hub,
+                YAML.replace("name: String", "name: String a: Int @permission(read: \"typo\")")))
         .hasMessageContaining("typo");
-    assertThatThrownBy(
-            () ->
-                SimulatedFleet.apply(
-                    fleet.hub,
-                    YAML
-                        + "flows:\n  - {collection: Employee, direction: down, filter: {review: {_eq: good}}}\n"))
+    assertThatThrownBy(() ->
+            SimulatedFleet.apply(
+                fleet.hub,
+                YAML
+                    + "flows:\n  - {collection: Employee, direction: down, filter: {review: {_eq: good}}}\n"))
         .hasMessageContaining("cannot filter replication or retention");
   }
 }

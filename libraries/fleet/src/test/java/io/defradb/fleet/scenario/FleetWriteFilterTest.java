@@ -230,13 +230,12 @@ class FleetWriteFilterTest {
   void givenOfflineEdits_whenTheHubHasMovedTheNoteMeanwhile_thenTheyAreMerged(int edits) {
     DocId docId = create(north, "Note", "{'site':'north'}");
     settle();
-    offline(
-        () -> {
-          update(hub, "Note", docId, "{'site':'south'}");
-          for (int i = 0; i < edits; i++) {
-            update(north, "Note", docId, "{'text':'edit " + i + "'}");
-          }
-        });
+    offline(() -> {
+      update(hub, "Note", docId, "{'site':'south'}");
+      for (int i = 0; i < edits; i++) {
+        update(north, "Note", docId, "{'text':'edit " + i + "'}");
+      }
+    });
 
     awaitAccepted(docId);
     assertThat(hub.replica().state().get("Note").toString())
@@ -250,15 +249,14 @@ class FleetWriteFilterTest {
     update(north, "Alarm", returning, "{'level':-2}");
     awaitAccepted(returning);
     DocId entering = create(north, "Alarm", "{'site':'north','level':-1}");
-    offline(
-        () -> {
-          update(north, "Alarm", returning, "{'level':-1}");
-          for (int i = 0; i < 1_100; i++) {
-            update(north, "Alarm", entering, "{'level':-1}");
-          }
-          List.of(returning, entering)
-              .forEach(docId -> update(north, "Alarm", docId, "{'level':5000}"));
-        });
+    offline(() -> {
+      update(north, "Alarm", returning, "{'level':-1}");
+      for (int i = 0; i < 1_100; i++) {
+        update(north, "Alarm", entering, "{'level':-1}");
+      }
+      List.of(returning, entering)
+          .forEach(docId -> update(north, "Alarm", docId, "{'level':5000}"));
+    });
 
     List.of(returning, entering).forEach(this::awaitAccepted);
   }
@@ -329,11 +327,10 @@ class FleetWriteFilterTest {
 
   @Test
   void givenAFilterThatWasNarrowedWhileADeviceWasOffline_thenItsWritesAreReportedAndWait() {
-    offline(
-        () -> {
-          create(north, "Pump", "{'id':'a','site':'west'}");
-          SimulatedFleet.apply(hub, YAML.replace("site != south", "site = north"));
-        });
+    offline(() -> {
+      create(north, "Pump", "{'id':'a','site':'west'}");
+      SimulatedFleet.apply(hub, YAML.replace("site != south", "site = north"));
+    });
 
     fleet.await("the device reports", () -> report("north").description() == 2);
     fleet.awaitState(hub, "north", State.FAILING);
@@ -363,13 +360,12 @@ class FleetWriteFilterTest {
 
   @Test
   void givenANoteThatIsCreatedAndMovedOutOffline_thenTheHubGetsItUpToTheMove() {
-    offline(
-        () -> {
-          DocId docId = create(north, "Note", "{'site':'north','text':'handed over'}");
-          update(north, "Note", docId, "{'site':'south'}");
-          update(north, "Note", docId, "{'text':'local'}");
-          assertThat(backlog(north)).isEqualTo(1);
-        });
+    offline(() -> {
+      DocId docId = create(north, "Note", "{'site':'north','text':'handed over'}");
+      update(north, "Note", docId, "{'site':'south'}");
+      update(north, "Note", docId, "{'text':'local'}");
+      assertThat(backlog(north)).isEqualTo(1);
+    });
 
     fleet.await("the hub has the note", () -> !hub.replica().state().get("Note").isEmpty());
     assertThat(hub.replica().state().get("Note").toString()).contains("south", "handed over");

@@ -79,14 +79,13 @@ class GroupRoutingTest {
             null,
             true);
     return Stream.of(fleet.hub, far)
-        .map(
-            hub ->
-                new Ingest(hub.replica().database(), () -> "", () -> Instant.EPOCH)
-                    .apply(batch, Principal.ANONYMOUS)
-                    .outcomes()
-                    .get(0)
-                    .status()
-                    .text())
+        .map(hub ->
+            new Ingest(hub.replica().database(), () -> "", () -> Instant.EPOCH)
+                .apply(batch, Principal.ANONYMOUS)
+                .outcomes()
+                .get(0)
+                .status()
+                .text())
         .toList();
   }
 

@@ -51,10 +51,9 @@ class HubCostTest {
             member
                     .replica()
                     .database()
-                    .read(
-                        it ->
-                            it.documents(Principal.NODE)
-                                .count(it.catalog().requireByName("Note"), false))
+                    .read(it ->
+                        it.documents(Principal.NODE)
+                            .count(it.catalog().requireByName("Note"), false))
                 == count);
   }
 
@@ -86,11 +85,10 @@ class HubCostTest {
     reads.put(
         "reconnect",
         hub.disk()
-            .countReads(
-                () -> {
-                  north.start();
-                  awaitNotes(north, 1);
-                }));
+            .countReads(() -> {
+              north.start();
+              awaitNotes(north, 1);
+            }));
     reads.put("check", hub.disk().countReads(() -> check(north)));
     reads.put("join", hub.disk().countReads(() -> awaitNotes(join("west"), 1)));
     hub.kill();
@@ -118,12 +116,8 @@ class HubCostTest {
 
     Database database = north.replica().database();
     long seq =
-        database.read(
-            it ->
-                it.commits()
-                    .tip(it.catalog().requireByName("Setting"), setting)
-                    .orElseThrow()
-                    .seq());
+        database.read(it ->
+            it.commits().tip(it.catalog().requireByName("Setting"), setting).orElseThrow().seq());
     assertThat(database.read(it -> it.log().newestSeq()) - seq)
         .as("later commits")
         .isGreaterThan(100);
@@ -144,13 +138,12 @@ class HubCostTest {
     return fleet
         .hub
         .disk()
-        .countReads(
-            () -> {
-              for (int i = 0; i < 30; i++) {
-                write(device, "Note", "north");
-                fleet.run(Duration.ofMillis(100));
-              }
-            });
+        .countReads(() -> {
+          for (int i = 0; i < 30; i++) {
+            write(device, "Note", "north");
+            fleet.run(Duration.ofMillis(100));
+          }
+        });
   }
 
   @Test

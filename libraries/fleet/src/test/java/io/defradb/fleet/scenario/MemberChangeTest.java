@@ -136,10 +136,9 @@ class MemberChangeTest {
             "no such role",
             new MemberChange("hub-a", "", SOUTH, Set.of()),
             "a hub has no labels")
-        .forEach(
-            (change, error) ->
-                assertThatThrownBy(() -> hub.fleet().change(change, Confirmation.GIVEN))
-                    .hasMessageContaining(error));
+        .forEach((change, error) ->
+            assertThatThrownBy(() -> hub.fleet().change(change, Confirmation.GIVEN))
+                .hasMessageContaining(error));
   }
 
   @Test

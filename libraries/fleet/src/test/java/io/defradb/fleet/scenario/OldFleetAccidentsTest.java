@@ -124,10 +124,8 @@ class OldFleetAccidentsTest {
     return device
         .replica()
         .database()
-        .read(
-            it ->
-                new Forgotten(it, it.catalog().requireByName("Reading"))
-                    .has(Forgotten.Cause.EXPIRY));
+        .read(it ->
+            new Forgotten(it, it.catalog().requireByName("Reading")).has(Forgotten.Cause.EXPIRY));
   }
 
   private void write(int count) {

@@ -68,11 +68,9 @@ class OtherGroupTest {
   void givenMoreWritesThanAnEntryNames_whenAllAreDeleted_thenTheEntryEnds() {
     List<DocId> strays =
         IntStream.rangeClosed(0, NoticeStore.NAMED_MAX)
-            .mapToObj(
-                n ->
-                    hub.replica()
-                        .create(
-                            "Order", "{\"site\":\"south\",\"n\":" + n + "}", EncryptionChoice.NONE))
+            .mapToObj(n ->
+                hub.replica()
+                    .create("Order", "{\"site\":\"south\",\"n\":" + n + "}", EncryptionChoice.NONE))
             .toList();
     fleet.awaitState(hub, "hub-a", State.FAILING);
 

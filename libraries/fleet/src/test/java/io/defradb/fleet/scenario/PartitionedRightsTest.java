@@ -79,13 +79,12 @@ class PartitionedRightsTest {
     return fleet
         .hub
         .disk()
-        .countReads(
-            () -> {
-              SimulatedMember device = join(who);
-              fleet.await("Bob reads on the device", () -> bobReads(device, docId));
-              fleet.run(Duration.ofSeconds(30));
-              device.stop();
-            });
+        .countReads(() -> {
+          SimulatedMember device = join(who);
+          fleet.await("Bob reads on the device", () -> bobReads(device, docId));
+          fleet.run(Duration.ofSeconds(30));
+          device.stop();
+        });
   }
 
   @Test

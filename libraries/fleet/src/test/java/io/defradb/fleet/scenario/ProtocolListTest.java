@@ -19,10 +19,8 @@ class ProtocolListTest {
     List<String> listed =
         Files.readAllLines(Path.of("../../docs/formats/README.md")).stream()
             .filter(line -> line.startsWith("| `"))
-            .map(
-                line ->
-                    line.substring(
-                        0, line.lastIndexOf('|', line.length() - 2) + 1)) // without the link
+            .map(line ->
+                line.substring(0, line.lastIndexOf('|', line.length() - 2) + 1)) // without the link
             .toList();
 
     assertThat(listed)

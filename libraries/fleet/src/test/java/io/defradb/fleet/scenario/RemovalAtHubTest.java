@@ -73,11 +73,10 @@ class RemovalAtHubTest {
   private static boolean shows(SimulatedMember node, DocId docId) {
     return node.replica()
         .database()
-        .read(
-            it ->
-                it.documents(Principal.NODE)
-                    .get(it.catalog().requireByName(READING), docId, false)
-                    .isPresent());
+        .read(it ->
+            it.documents(Principal.NODE)
+                .get(it.catalog().requireByName(READING), docId, false)
+                .isPresent());
   }
 
   private static MemberStatus status(SimulatedFleet fleet, String name) {

@@ -57,10 +57,8 @@ class RepeatedWritesTest {
     fleet.run(Duration.ofSeconds(5));
 
     List<Problem> response =
-        database.read(
-            it ->
-                new CommitProblems(it, it.catalog().requireByName("Task"))
-                    .of(task, commit, pump.id()));
+        database.read(it ->
+            new CommitProblems(it, it.catalog().requireByName("Task")).of(task, commit, pump.id()));
 
     assertThat(response).singleElement().returns(commit.toString(), Problem::commit);
   }

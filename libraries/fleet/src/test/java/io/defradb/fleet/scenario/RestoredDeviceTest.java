@@ -131,10 +131,9 @@ class RestoredDeviceTest {
                 .hub
                 .replica()
                 .database()
-                .read(
-                    it ->
-                        new OwnCommits(it.commits())
-                            .areAll(it.commits().compositeHeads(docId).orElseThrow(), test));
+                .read(it ->
+                    new OwnCommits(it.commits())
+                        .areAll(it.commits().compositeHeads(docId).orElseThrow(), test));
     assertThat(areAll.test(any -> true)).isTrue();
 
     for (int i = 0; i < 10_010; i++) {

@@ -157,9 +157,8 @@ class RestoredHubTest {
     String json = "{\"name\":\"%s\",\"site\":\"north\",\"total\":1}";
     List<DocId> old =
         Stream.of("kept", "updated", "deleted")
-            .map(
-                it ->
-                    sites.hub.replica().create(READING, json.formatted(it), EncryptionChoice.NONE))
+            .map(it ->
+                sites.hub.replica().create(READING, json.formatted(it), EncryptionChoice.NONE))
             .toList();
     sites.await("the device has them", () -> readings(device).size() == 3);
     SimulatedDisk.Copy copy = sites.hub.disk().copy();

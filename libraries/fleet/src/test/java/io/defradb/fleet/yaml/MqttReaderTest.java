@@ -66,21 +66,21 @@ class MqttReaderTest {
       quoteCharacter = '`',
       textBlock =
           """
-      {topic: a, collection: Plain, value: value} | equal messages would be one document
-      {topic: a/+device, collection: State, value: on} | update: true
-      {topic: a, collection: State, value: on} | no value to device
-      {topic: a/+sit, collection: Reading} | no field "sit"
-      {topic: a, collection: Reading, value: n} | no field "n"
-      {topic: a/+site, collection: Reading, value: site} | two values
-      {topic: a, collection: Reading, time: value} | needs a DateTime
-      {topic: a, collection: Readings} | unknown collection
-      {topic: a/b+, collection: Reading} | whole level
-      {topic: a/#/b, collection: Reading} | last level
-      {topic: a, collection: Reading, timeZone: Berlin} | unknown time zone
-      {topic: a/+, collection: Reading}, {topic: a/+, ignore: true} | both store and ignore
-      {topic: a/+, collection: Reading}, {topic: a/+, collection: Reading} | are equal
-      {topic: a, ignore: true} | needs a rule with a collection
-      """)
+          {topic: a, collection: Plain, value: value} | equal messages would be one document
+          {topic: a/+device, collection: State, value: on} | update: true
+          {topic: a, collection: State, value: on} | no value to device
+          {topic: a/+sit, collection: Reading} | no field "sit"
+          {topic: a, collection: Reading, value: n} | no field "n"
+          {topic: a/+site, collection: Reading, value: site} | two values
+          {topic: a, collection: Reading, time: value} | needs a DateTime
+          {topic: a, collection: Readings} | unknown collection
+          {topic: a/b+, collection: Reading} | whole level
+          {topic: a/#/b, collection: Reading} | last level
+          {topic: a, collection: Reading, timeZone: Berlin} | unknown time zone
+          {topic: a/+, collection: Reading}, {topic: a/+, ignore: true} | both store and ignore
+          {topic: a/+, collection: Reading}, {topic: a/+, collection: Reading} | are equal
+          {topic: a, ignore: true} | needs a rule with a collection
+          """)
   void givenRulesThatWouldLoseOrDoubleMessages_thenTheFileIsRejectedWithTheLine(
       String topics, String cause) {
     assertThatThrownBy(() -> parse("mqtt://localhost", topics))

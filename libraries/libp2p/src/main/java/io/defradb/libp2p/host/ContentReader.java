@@ -23,16 +23,15 @@ final class ContentReader implements StreamReader {
   static CompletableFuture<Bytes> read(Stream stream, int bytesMax, Duration limit) {
     var reader = new ContentReader(stream, bytesMax);
     EventLoop loop = stream.connection().loop();
-    loop.run(
-        () -> {
-          EventLoop.Timer timer =
-              ProgressTimeout.start(
-                  stream.connection(),
-                  limit,
-                  () -> reader.refuse(ErrorCode.PEER_TIMEOUT, "the peer did not finish in time"));
-          var unused = reader.result.whenComplete((bytes, failure) -> timer.cancel());
-          stream.read(reader);
-        });
+    loop.run(() -> {
+      EventLoop.Timer timer =
+          ProgressTimeout.start(
+              stream.connection(),
+              limit,
+              () -> reader.refuse(ErrorCode.PEER_TIMEOUT, "the peer did not finish in time"));
+      var unused = reader.result.whenComplete((bytes, failure) -> timer.cancel());
+      stream.read(reader);
+    });
     return reader.result;
   }
 

@@ -113,13 +113,12 @@ final class Dialer {
         .filter(transport -> transport.canListen(address))
         .findFirst()
         .map(transport -> transport.listen(address, acceptor))
-        .orElseGet(
-            () ->
-                first(
-                        transport -> transport.canListen(address),
-                        "cannot listen on this address",
-                        address)
-                    .listen(address, accepted));
+        .orElseGet(() ->
+            first(
+                    transport -> transport.canListen(address),
+                    "cannot listen on this address",
+                    address)
+                .listen(address, accepted));
   }
 
   private Transport first(Predicate<Transport> isUsable, String otherwise, Multiaddr address) {

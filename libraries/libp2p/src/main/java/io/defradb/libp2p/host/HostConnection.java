@@ -150,14 +150,13 @@ final class HostConnection implements Connection, Muxer.Listener {
   public CompletionStage<Stream> open(List<String> wanted) {
     var opened = new CompletableFuture<Stream>();
     loop()
-        .run(
-            () -> {
-              try {
-                openInside(wanted, opened);
-              } catch (DefraException refused) {
-                opened.completeExceptionally(refused);
-              }
-            });
+        .run(() -> {
+          try {
+            openInside(wanted, opened);
+          } catch (DefraException refused) {
+            opened.completeExceptionally(refused);
+          }
+        });
     return opened;
   }
 
@@ -179,15 +178,14 @@ final class HostConnection implements Connection, Muxer.Listener {
         ProgressTimeout.start(this, settings.negotiationLimit(), () -> late(stream, opened));
     stream
         .negotiate()
-        .whenComplete(
-            (agreed, failure) -> {
-              timer.cancel();
-              if (failure != null) {
-                opened.completeExceptionally(Failures.unwrap(failure));
-              } else if (!opened.complete(agreed)) {
-                agreed.reset();
-              }
-            });
+        .whenComplete((agreed, failure) -> {
+          timer.cancel();
+          if (failure != null) {
+            opened.completeExceptionally(Failures.unwrap(failure));
+          } else if (!opened.complete(agreed)) {
+            agreed.reset();
+          }
+        });
   }
 
   private static void late(HostStream stream, @Nullable CompletableFuture<Stream> opened) {
@@ -206,13 +204,12 @@ final class HostConnection implements Connection, Muxer.Listener {
         ProgressTimeout.start(this, settings.inboundNegotiationLimit(), () -> late(stream, null));
     stream
         .negotiate()
-        .whenComplete(
-            (agreed, failure) -> {
-              timer.cancel();
-              if (failure == null) {
-                serve(agreed);
-              }
-            });
+        .whenComplete((agreed, failure) -> {
+          timer.cancel();
+          if (failure == null) {
+            serve(agreed);
+          }
+        });
   }
 
   private void serve(HostStream stream) {

@@ -95,11 +95,10 @@ final class HostStream implements Stream, MuxedStream.Reader {
     var taken = new CompletableFuture<Void>();
     connection
         .loop()
-        .run(
-            () -> {
-              sendOpening();
-              muxed.write(bytes, taken);
-            });
+        .run(() -> {
+          sendOpening();
+          muxed.write(bytes, taken);
+        });
     return taken;
   }
 
@@ -107,25 +106,23 @@ final class HostStream implements Stream, MuxedStream.Reader {
   public void closeWrite() {
     connection
         .loop()
-        .run(
-            () -> {
-              sendOpening();
-              muxed.closeWrite();
-            });
+        .run(() -> {
+          sendOpening();
+          muxed.closeWrite();
+        });
   }
 
   @Override
   public void reset() {
     connection
         .loop()
-        .run(
-            () -> {
-              isDone = true;
-              muxed.reset();
-              early = Bytes.EMPTY;
-              agreed.completeExceptionally(
-                  new DefraException(ErrorCode.STREAM_RESET, "the stream was reset"));
-            });
+        .run(() -> {
+          isDone = true;
+          muxed.reset();
+          early = Bytes.EMPTY;
+          agreed.completeExceptionally(
+              new DefraException(ErrorCode.STREAM_RESET, "the stream was reset"));
+        });
   }
 
   @Override

@@ -207,12 +207,11 @@ public final class NetworkHost implements Host {
   }
 
   private void tellIfOpen(Connection connection, Consumer<ConnectionListener> news) {
-    loop.execute(
-        () -> {
-          if (table.of(connection.remotePeer()).contains(connection)) {
-            tell(news);
-          }
-        });
+    loop.execute(() -> {
+      if (table.of(connection.remotePeer()).contains(connection)) {
+        tell(news);
+      }
+    });
   }
 
   @Override
@@ -286,36 +285,34 @@ public final class NetworkHost implements Host {
 
   private CompletionStage<Connection> connect(PeerAddresses target, boolean isStored) {
     var connected = new CompletableFuture<Connection>();
-    loop.execute(
-        () -> {
-          try {
-            connectInside(target, isStored, connected);
-          } catch (DefraException refused) {
-            connected.completeExceptionally(refused);
-          }
-        });
+    loop.execute(() -> {
+      try {
+        connectInside(target, isStored, connected);
+      } catch (DefraException refused) {
+        connected.completeExceptionally(refused);
+      }
+    });
     return connected;
   }
 
   @Override
   public CompletionStage<Connection> connect(Multiaddr address) {
     var connected = new CompletableFuture<Connection>();
-    loop.execute(
-        () -> {
-          Optional<HostConnection> open =
-              table.all().stream()
-                  .filter(any -> !address.isRelayed()) // all peers behind a relay have its address
-                  .filter(any -> any.remoteAddress().equals(address))
-                  .findFirst();
-          if (open.isPresent()) {
-            connected.complete(open.get());
-          } else if (isClosed) {
-            connected.completeExceptionally(
-                new DefraException(ErrorCode.PEER_UNREACHABLE, "the host is closed"));
-          } else {
-            dialAnybody(address, connected);
-          }
-        });
+    loop.execute(() -> {
+      Optional<HostConnection> open =
+          table.all().stream()
+              .filter(any -> !address.isRelayed()) // all peers behind a relay have its address
+              .filter(any -> any.remoteAddress().equals(address))
+              .findFirst();
+      if (open.isPresent()) {
+        connected.complete(open.get());
+      } else if (isClosed) {
+        connected.completeExceptionally(
+            new DefraException(ErrorCode.PEER_UNREACHABLE, "the host is closed"));
+      } else {
+        dialAnybody(address, connected);
+      }
+    });
     return connected;
   }
 
@@ -323,15 +320,14 @@ public final class NetworkHost implements Host {
     try {
       outbound
           .dial(address)
-          .whenComplete(
-              (connection, failure) -> {
-                if (failure == null) {
-                  peers.add(new PeerAddresses(connection.remotePeer(), List.of(address)));
-                  connected.complete(connection);
-                } else {
-                  connected.completeExceptionally(Failures.unwrap(failure));
-                }
-              });
+          .whenComplete((connection, failure) -> {
+            if (failure == null) {
+              peers.add(new PeerAddresses(connection.remotePeer(), List.of(address)));
+              connected.complete(connection);
+            } else {
+              connected.completeExceptionally(Failures.unwrap(failure));
+            }
+          });
     } catch (DefraException noTransport) {
       connected.completeExceptionally(noTransport);
     }
@@ -355,14 +351,13 @@ public final class NetworkHost implements Host {
     }
     outbound
         .dial(target)
-        .whenComplete(
-            (connection, failure) -> {
-              if (failure != null) {
-                connected.completeExceptionally(Failures.unwrap(failure));
-              } else {
-                connected.complete(connection);
-              }
-            });
+        .whenComplete((connection, failure) -> {
+          if (failure != null) {
+            connected.completeExceptionally(Failures.unwrap(failure));
+          } else {
+            connected.complete(connection);
+          }
+        });
   }
 
   /**
@@ -463,11 +458,10 @@ public final class NetworkHost implements Host {
       return known;
     }
     return known
-        .handle(
-            (connection, failure) ->
-                connection == null
-                    ? elsewhere(peer, Failures.unwrap(failure), finder)
-                    : CompletableFuture.completedStage(connection))
+        .handle((connection, failure) ->
+            connection == null
+                ? elsewhere(peer, Failures.unwrap(failure), finder)
+                : CompletableFuture.completedStage(connection))
         .thenCompose(stage -> stage);
   }
 
@@ -534,16 +528,15 @@ public final class NetworkHost implements Host {
     Multiaddr remote = link.remoteAddress();
     handshake
         .thenCompose(secured -> admit(secured, false))
-        .whenComplete(
-            (connection, failure) -> {
-              inbound.leave(remote);
-              if (failure != null) {
-                LOG.atDebug()
-                    .addKeyValue("Address", remote)
-                    .addKeyValue("Error", Failures.unwrap(failure).getMessage())
-                    .log("Rejected an inbound connection");
-              }
-            });
+        .whenComplete((connection, failure) -> {
+          inbound.leave(remote);
+          if (failure != null) {
+            LOG.atDebug()
+                .addKeyValue("Address", remote)
+                .addKeyValue("Error", Failures.unwrap(failure).getMessage())
+                .log("Rejected an inbound connection");
+          }
+        });
   }
 
   /**
@@ -569,46 +562,43 @@ public final class NetworkHost implements Host {
     }
     return connection
         .check(checker)
-        .whenComplete(
-            (admitted, failure) -> {
-              if (failure != null) {
-                connection.close();
-              }
-            })
+        .whenComplete((admitted, failure) -> {
+          if (failure != null) {
+            connection.close();
+          }
+        })
         .thenCompose(admitted -> add(connection, secured.link()));
   }
 
   private CompletionStage<HostConnection> add(HostConnection connection, Link link) {
     var admitted = new CompletableFuture<HostConnection>();
-    loop.execute(
-        () -> {
-          int ofPeer = table.of(connection.remotePeer()).size();
-          boolean isTooMany = isFull() || ofPeer >= settings.connectionsOfPeerMax();
-          if (isClosed || (isTooMany && !connection.isOutbound())) {
-            link.loop().run(link::close);
-            admitted.completeExceptionally(
-                new DefraException(ErrorCode.BUSY, "too many connections"));
-            return;
-          }
-          if (!connection.isOpen()) {
-            admitted.completeExceptionally(
-                new DefraException(ErrorCode.PEER_CLOSED, "the connection is closed"));
-            return;
-          }
-          // A peer that has restarted or moved cannot close its old connections, which are still
-          // used.
-          table.of(connection.remotePeer()).forEach(HostConnection::probe);
-          table.add(connection);
-          tell(listener -> listener.connected(connection));
-          connection.loop().execute(connection::start);
-          admitted.complete(connection);
-          outbound.connected(connection);
-          searches.connected(connection);
-          if (!table.replaceable(connection.remotePeer()).isEmpty()) {
-            loop.schedule(settings.relayedGrace(), () -> closeReplaced(connection.remotePeer()));
-          }
-          trim();
-        });
+    loop.execute(() -> {
+      int ofPeer = table.of(connection.remotePeer()).size();
+      boolean isTooMany = isFull() || ofPeer >= settings.connectionsOfPeerMax();
+      if (isClosed || (isTooMany && !connection.isOutbound())) {
+        link.loop().run(link::close);
+        admitted.completeExceptionally(new DefraException(ErrorCode.BUSY, "too many connections"));
+        return;
+      }
+      if (!connection.isOpen()) {
+        admitted.completeExceptionally(
+            new DefraException(ErrorCode.PEER_CLOSED, "the connection is closed"));
+        return;
+      }
+      // A peer that has restarted or moved cannot close its old connections, which are still
+      // used.
+      table.of(connection.remotePeer()).forEach(HostConnection::probe);
+      table.add(connection);
+      tell(listener -> listener.connected(connection));
+      connection.loop().execute(connection::start);
+      admitted.complete(connection);
+      outbound.connected(connection);
+      searches.connected(connection);
+      if (!table.replaceable(connection.remotePeer()).isEmpty()) {
+        loop.schedule(settings.relayedGrace(), () -> closeReplaced(connection.remotePeer()));
+      }
+      trim();
+    });
     return admitted;
   }
 

@@ -185,14 +185,12 @@ final class OutboundConnections {
   private CompletionStage<HostConnection> letIn(PeerId peer, Multiaddr address, Duration limit) {
     return dialer
         .punchHole(address)
-        .map(
-            punching ->
-                arrival(peer, limit).whenComplete((connection, failure) -> punching.cancel()))
-        .orElseGet(
-            () ->
-                CompletableFuture.failedFuture(
-                    new DefraException(
-                        ErrorCode.PEER_UNREACHABLE, "this host does not listen for the address")));
+        .map(punching ->
+            arrival(peer, limit).whenComplete((connection, failure) -> punching.cancel()))
+        .orElseGet(() ->
+            CompletableFuture.failedFuture(
+                new DefraException(
+                    ErrorCode.PEER_UNREACHABLE, "this host does not listen for the address")));
   }
 
   /** Returns the next direct connection that the peer opens. */
@@ -209,11 +207,10 @@ final class OutboundConnections {
             () ->
                 arrival.completeExceptionally(
                     new DefraException(ErrorCode.PEER_TIMEOUT, "the peer did not connect")));
-    return arrival.whenComplete(
-        (connection, failure) -> {
-          expected.remove(peer);
-          late.cancel();
-        });
+    return arrival.whenComplete((connection, failure) -> {
+      expected.remove(peer);
+      late.cancel();
+    });
   }
 
   /** Passes a new connection to the dials that wait for its peer. */

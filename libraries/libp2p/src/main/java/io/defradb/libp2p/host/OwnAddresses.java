@@ -33,9 +33,8 @@ final class OwnAddresses {
   boolean isBeyondLoopback() {
     return bound.stream()
         .map(Transport.Listener::address)
-        .anyMatch(
-            address ->
-                ListenAddresses.isWildcard(address) || address.reach() != AddressReach.LOOPBACK);
+        .anyMatch(address ->
+            ListenAddresses.isWildcard(address) || address.reach() != AddressReach.LOOPBACK);
   }
 
   /** Returns all addresses: those on which the host listens, then the others by their origin. */

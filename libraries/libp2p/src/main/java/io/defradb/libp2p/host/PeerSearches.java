@@ -36,15 +36,14 @@ final class PeerSearches {
     finder
         .find(peer)
         .thenCompose(connect)
-        .whenComplete(
-            (connection, failure) -> {
-              if (failure == null) {
-                search.complete(connection);
-              } else {
-                DefraException cause = Failures.unwrap(failure);
-                search.completeExceptionally(cause);
-              }
-            });
+        .whenComplete((connection, failure) -> {
+          if (failure == null) {
+            search.complete(connection);
+          } else {
+            DefraException cause = Failures.unwrap(failure);
+            search.completeExceptionally(cause);
+          }
+        });
     return search;
   }
 

@@ -196,14 +196,13 @@ public final class PersistentPeers implements AutoCloseable {
   @Override
   public void close() {
     host.loop()
-        .execute(
-            () -> {
-              isClosed = true;
-              for (PeerState peer : peers.values()) {
-                if (peer.timer != null) {
-                  peer.timer.cancel();
-                }
-              }
-            });
+        .execute(() -> {
+          isClosed = true;
+          for (PeerState peer : peers.values()) {
+            if (peer.timer != null) {
+              peer.timer.cancel();
+            }
+          }
+        });
   }
 }

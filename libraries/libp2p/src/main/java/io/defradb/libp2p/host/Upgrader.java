@@ -54,21 +54,19 @@ final class Upgrader {
         .thenCompose(
             name -> byName(name).secure(raw, isDialer, expected, List.of(muxer.protocol())))
         .thenCompose(secured -> muxed(secured, isDialer))
-        .whenComplete(
-            (upgraded, failure) -> {
-              if (failure != null) {
-                done.completeExceptionally(Failures.unwrap(failure));
-              } else if (!done.complete(upgraded)) {
-                upgraded.link().close();
-              }
-            });
-    return done.whenComplete(
-        (upgraded, failure) -> {
-          timer.cancel();
+        .whenComplete((upgraded, failure) -> {
           if (failure != null) {
-            raw.close();
+            done.completeExceptionally(Failures.unwrap(failure));
+          } else if (!done.complete(upgraded)) {
+            upgraded.link().close();
           }
         });
+    return done.whenComplete((upgraded, failure) -> {
+      timer.cancel();
+      if (failure != null) {
+        raw.close();
+      }
+    });
   }
 
   private CompletionStage<SecuredConnection> muxed(Security.Secured secured, boolean isDialer) {

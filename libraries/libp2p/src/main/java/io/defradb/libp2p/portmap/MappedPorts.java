@@ -80,14 +80,13 @@ final class MappedPorts {
 
   /** Removes all mappings. Those that the router does not remove end with their lease. */
   void release() {
-    externalPorts.forEach(
-        (port, externalPort) -> {
-          try {
-            router.unmap(port, externalPort);
-          } catch (IOException | RouterRefusedException failure) {
-            LOG.atDebug().setCause(failure).log("Cannot remove a port mapping");
-          }
-        });
+    externalPorts.forEach((port, externalPort) -> {
+      try {
+        router.unmap(port, externalPort);
+      } catch (IOException | RouterRefusedException failure) {
+        LOG.atDebug().setCause(failure).log("Cannot remove a port mapping");
+      }
+    });
     externalPorts.clear();
   }
 }

@@ -190,13 +190,9 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements Link {
   private DefraException failed(Throwable cause) {
     return credentials
         .rejection(channel.sslEngine())
-        .orElseGet(
-            () ->
-                new DefraException(
-                    ErrorCode.PEER_FAULT,
-                    "QUIC failed",
-                    "Reason",
-                    String.valueOf(cause.getMessage())));
+        .orElseGet(() ->
+            new DefraException(
+                ErrorCode.PEER_FAULT, "QUIC failed", "Reason", String.valueOf(cause.getMessage())));
   }
 
   @Override

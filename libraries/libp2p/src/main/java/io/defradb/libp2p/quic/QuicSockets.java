@@ -129,20 +129,19 @@ final class QuicSockets {
     ChannelFuture connecting =
         socket(loops.group(), target.getAddress(), () -> List.of(codecs.client(), errors))
             .connect(target);
-    connecting.addListener(
-        connected -> {
-          if (connected.isSuccess()) {
-            Channel socket = connecting.channel();
-            handshake(
-                QuicChannel.newBootstrap(socket),
-                expected,
-                limit,
-                channel -> channel.closeFuture().addListener(closed -> socket.close()),
-                dialled);
-          } else {
-            dialled.completeExceptionally(unreachable(connected.cause()));
-          }
-        });
+    connecting.addListener(connected -> {
+      if (connected.isSuccess()) {
+        Channel socket = connecting.channel();
+        handshake(
+            QuicChannel.newBootstrap(socket),
+            expected,
+            limit,
+            channel -> channel.closeFuture().addListener(closed -> socket.close()),
+            dialled);
+      } else {
+        dialled.completeExceptionally(unreachable(connected.cause()));
+      }
+    });
     return dialled;
   }
 
@@ -180,20 +179,18 @@ final class QuicSockets {
             channel.pipeline().addLast(link);
             opened.accept(channel);
             link.handshake()
-                .whenComplete(
-                    (secured, failure) -> {
-                      if (failure != null) {
-                        dialled.completeExceptionally(failure);
-                      } else if (!dialled.complete(secured)) {
-                        link.close();
-                      }
-                    });
-            dialled.whenComplete(
-                (secured, failure) -> {
+                .whenComplete((secured, failure) -> {
                   if (failure != null) {
-                    link.loop().run(link::close);
+                    dialled.completeExceptionally(failure);
+                  } else if (!dialled.complete(secured)) {
+                    link.close();
                   }
                 });
+            dialled.whenComplete((secured, failure) -> {
+              if (failure != null) {
+                link.loop().run(link::close);
+              }
+            });
           }
         };
     connection
@@ -201,16 +198,15 @@ final class QuicSockets {
         .option(ChannelOption.AUTO_READ, false) // until the host can receive streams
         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) limit.toMillis())
         .connect()
-        .addListener(
-            connected -> {
-              if (!connected.isSuccess()) {
-                QuicChannel channel = created.getNow(null);
-                dialled.completeExceptionally(
-                    credentials
-                        .rejection(channel == null ? null : channel.sslEngine())
-                        .orElseGet(() -> unreachable(connected.cause())));
-              }
-            });
+        .addListener(connected -> {
+          if (!connected.isSuccess()) {
+            QuicChannel channel = created.getNow(null);
+            dialled.completeExceptionally(
+                credentials
+                    .rejection(channel == null ? null : channel.sslEngine())
+                    .orElseGet(() -> unreachable(connected.cause())));
+          }
+        });
   }
 
   /** Sends packets that open this host's router; see {@link SecuredTransport#punchHole}. */

@@ -38,14 +38,13 @@ class MultiaddrTest {
     vectors
         .get("protocols")
         .properties()
-        .forEach(
-            entry -> {
-              AddressProtocol protocol = AddressProtocol.byName(entry.getKey());
-              assertThat(protocol).as(entry.getKey()).isNotNull();
-              assertThat(protocol.code()).isEqualTo(entry.getValue().get("code").asInt());
-              int bits = entry.getValue().get("size_bits").asInt();
-              assertThat(protocol.value().sizeBytes()).isEqualTo(bits < 0 ? bits : bits / 8);
-            });
+        .forEach(entry -> {
+          AddressProtocol protocol = AddressProtocol.byName(entry.getKey());
+          assertThat(protocol).as(entry.getKey()).isNotNull();
+          assertThat(protocol.code()).isEqualTo(entry.getValue().get("code").asInt());
+          int bits = entry.getValue().get("size_bits").asInt();
+          assertThat(protocol.value().sizeBytes()).isEqualTo(bits < 0 ? bits : bits / 8);
+        });
   }
 
   @Test

@@ -204,10 +204,9 @@ class NetworkHostTest {
 
   @Test
   void givenFailedDials_whenThePeerRoutingFindsNothing_thenTheirErrorIsReported() {
-    one.route(
-        peer ->
-            CompletableFuture.failedStage(
-                new DefraException(ErrorCode.PEER_UNREACHABLE, "routing: not found")));
+    one.route(peer ->
+        CompletableFuture.failedStage(
+            new DefraException(ErrorCode.PEER_UNREACHABLE, "routing: not found")));
     hosts.host("three");
     one.peers().keep(new PeerAddresses(two.id(), List.of(MemoryNetwork.address("gone"))));
     assertThatThrownBy(() -> hosts.await(one.open(two.id(), List.of(ECHO))))

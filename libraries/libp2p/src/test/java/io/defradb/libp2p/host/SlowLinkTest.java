@@ -74,15 +74,13 @@ class SlowLinkTest {
   @Test
   void givenARequestThatTakesMinutes_whenItsResponseIsAwaited_thenNeitherSideGivesUp() {
     Stream stream =
-        open(
-            served ->
-                served
-                    .readToEnd(BYTES, LIMIT)
-                    .thenAccept(
-                        request -> {
-                          served.write(Bytes.utf8("got " + request.length()));
-                          served.closeWrite();
-                        }));
+        open(served ->
+            served
+                .readToEnd(BYTES, LIMIT)
+                .thenAccept(request -> {
+                  served.write(Bytes.utf8("got " + request.length()));
+                  served.closeWrite();
+                }));
     stream.write(Bytes.wrap(new byte[BYTES]));
     stream.closeWrite();
 

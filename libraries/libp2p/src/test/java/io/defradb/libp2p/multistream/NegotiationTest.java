@@ -31,12 +31,11 @@ class NegotiationTest {
     vector
         .get("lines")
         .properties()
-        .forEach(
-            entry -> {
-              Bytes line = Line.write(entry.getKey());
-              assertThat(line.toHex()).isEqualTo(entry.getValue().asText());
-              assertThat(Line.read(ByteBuffer.wrap(line.toArray()))).isEqualTo(entry.getKey());
-            });
+        .forEach(entry -> {
+          Bytes line = Line.write(entry.getKey());
+          assertThat(line.toHex()).isEqualTo(entry.getValue().asText());
+          assertThat(Line.read(ByteBuffer.wrap(line.toArray()))).isEqualTo(entry.getKey());
+        });
     assertThat(new Proposal(List.of("/ipfs/id/1.0.0")).opening().toHex())
         .isEqualTo(vector.get("lazy_open_first_bytes").asText());
   }
@@ -104,17 +103,16 @@ class NegotiationTest {
     Set<ErrorCode> codes =
         random
             .ints(20_000)
-            .mapToObj(
-                seed -> {
-                  byte[] bytes = new byte[random.nextInt(40)];
-                  random.nextBytes(bytes);
-                  try {
-                    new Response(any -> false).feed(ByteBuffer.wrap(bytes), sent -> {});
-                    return ErrorCode.INTERNAL;
-                  } catch (DefraException fault) {
-                    return fault.code();
-                  }
-                })
+            .mapToObj(seed -> {
+              byte[] bytes = new byte[random.nextInt(40)];
+              random.nextBytes(bytes);
+              try {
+                new Response(any -> false).feed(ByteBuffer.wrap(bytes), sent -> {});
+                return ErrorCode.INTERNAL;
+              } catch (DefraException fault) {
+                return fault.code();
+              }
+            })
             .collect(Collectors.toSet());
     assertThat(codes).containsExactlyInAnyOrder(ErrorCode.INTERNAL, ErrorCode.PEER_FAULT);
   }

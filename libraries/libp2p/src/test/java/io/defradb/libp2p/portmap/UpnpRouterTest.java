@@ -61,9 +61,9 @@ class UpnpRouterTest {
 
   private static String description(String base, String control) {
     return """
-        <root xmlns="urn:schemas-upnp-org:device-1-0"><URLBase>%s</URLBase>
-        <service><serviceType>%s</serviceType><controlURL>%s</controlURL></service></root>
-        """
+    <root xmlns="urn:schemas-upnp-org:device-1-0"><URLBase>%s</URLBase>
+    <service><serviceType>%s</serviceType><controlURL>%s</controlURL></service></root>
+    """
         .formatted(base, SERVICE, control);
   }
 

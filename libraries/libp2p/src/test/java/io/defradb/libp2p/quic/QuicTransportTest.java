@@ -190,11 +190,10 @@ class QuicTransportTest {
       sockets
           .dial(ip, NameLookup.port(address), null, PATIENCE)
           .thenAccept(secured -> secured.muxer().apply(new End(closed)).start())
-          .exceptionally(
-              failure -> {
-                closed.complete((DefraException) failure.getCause());
-                return null;
-              });
+          .exceptionally(failure -> {
+            closed.complete((DefraException) failure.getCause());
+            return null;
+          });
       assertThat(closed.get(10, TimeUnit.SECONDS).getMessage())
           .startsWith("the peer rejected the TLS handshake");
     }
@@ -276,10 +275,8 @@ class QuicTransportTest {
       var sockets =
           new QuicSockets(loops, PeerId.of(key.publicKey()), credentials, limits.limits(), random);
       Duration limit = Duration.ofMillis(100);
-      assertThatThrownBy(
-              () ->
-                  TcpHosts.await(
-                      sockets.dial(List.of(loopback), silent.getLocalPort(), null, limit)))
+      assertThatThrownBy(() ->
+              TcpHosts.await(sockets.dial(List.of(loopback), silent.getLocalPort(), null, limit)))
           .hasMessageContaining("no response");
     }
   }

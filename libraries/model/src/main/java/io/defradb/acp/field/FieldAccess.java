@@ -45,12 +45,11 @@ public record FieldAccess(DocumentAccess access, Principal principal, @Nullable 
     Map<FieldPolicy, Boolean> decided = new HashMap<>();
     collection
         .fieldPolicies()
-        .forEach(
-            (field, policy) -> {
-              if (!decided.computeIfAbsent(policy, same -> mayRead(collection, docId, field))) {
-                hidden.add(field);
-              }
-            });
+        .forEach((field, policy) -> {
+          if (!decided.computeIfAbsent(policy, same -> mayRead(collection, docId, field))) {
+            hidden.add(field);
+          }
+        });
     return hidden;
   }
 

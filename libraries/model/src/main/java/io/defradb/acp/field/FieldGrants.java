@@ -24,14 +24,13 @@ public record FieldGrants(Policy policy, CollectionVersion.Policy link) {
     var accepted = new TreeMap<>(known.relationships());
     merged
         .relationships()
-        .forEach(
-            (key, state) -> {
-              RelationshipState former = accepted.getOrDefault(key, RelationshipState.ABSENT);
-              if (former.isGranted() == state.isGranted()
-                  || !isGain(accepted, key, state.isGranted(), merged.owner())) {
-                accepted.put(key, state);
-              }
-            });
+        .forEach((key, state) -> {
+          RelationshipState former = accepted.getOrDefault(key, RelationshipState.ABSENT);
+          if (former.isGranted() == state.isGranted()
+              || !isGain(accepted, key, state.isGranted(), merged.owner())) {
+            accepted.put(key, state);
+          }
+        });
     return new DocumentRights(merged.owner(), merged.creator(), accepted);
   }
 
@@ -56,9 +55,8 @@ public record FieldGrants(Policy policy, CollectionVersion.Policy link) {
         key -> states.getOrDefault(key, RelationshipState.ABSENT).isGranted();
     Predicate<DocumentRights.Key> after = key -> key.equals(changed) ? isGranted : before.test(key);
     return actors.stream()
-        .anyMatch(
-            actor ->
-                !permissions(actor, owner, before).containsAll(permissions(actor, owner, after)));
+        .anyMatch(actor ->
+            !permissions(actor, owner, before).containsAll(permissions(actor, owner, after)));
   }
 
   private Set<String> permissions(

@@ -25,18 +25,16 @@ public record PolicyDraft(String name, String actor, SortedMap<String, Resource>
   String id(long number) {
     MessageDigest digest = sha256();
     update(digest, name);
-    resources.forEach(
-        (resourceName, resource) -> {
-          update(digest, resourceName);
-          resource.relations().keySet().forEach(relation -> update(digest, relation));
-          resource
-              .permissions()
-              .forEach(
-                  (permission, expression) -> {
-                    update(digest, permission);
-                    update(digest, expression);
-                  });
-        });
+    resources.forEach((resourceName, resource) -> {
+      update(digest, resourceName);
+      resource.relations().keySet().forEach(relation -> update(digest, relation));
+      resource
+          .permissions()
+          .forEach((permission, expression) -> {
+            update(digest, permission);
+            update(digest, expression);
+          });
+    });
     byte[] definition = digest.digest();
     digest.update(definition);
     update(digest, Long.toUnsignedString(number));

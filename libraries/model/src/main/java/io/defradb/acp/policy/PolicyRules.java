@@ -28,13 +28,12 @@ final class PolicyRules {
     }
     draft
         .resources()
-        .forEach(
-            (name, resource) -> {
-              if (!resource.relations().containsKey(Resource.OWNER)) {
-                throw PolicyFault.BAD_INPUT.of(
-                    ": resource missing owner relation: policy", "resource", name);
-              }
-            });
+        .forEach((name, resource) -> {
+          if (!resource.relations().containsKey(Resource.OWNER)) {
+            throw PolicyFault.BAD_INPUT.of(
+                ": resource missing owner relation: policy", "resource", name);
+          }
+        });
   }
 
   /** Checks all other rules, and returns the parsed permission expressions by resource. */
@@ -53,20 +52,18 @@ final class PolicyRules {
   private void managedExist(String name, Resource resource) {
     resource
         .relations()
-        .forEach(
-            (relationName, relation) -> {
-              for (String managed : relation.manages()) {
-                if (!resource.relations().containsKey(managed)) {
-                  throw new DefraException(
-                      ErrorCode.INVALID_ARGUMENT,
-                      PolicyFault.BAD_INPUT.text(
-                              "invalid relation managament definition: %w: policy")
-                          + (": edge defined from " + name + "/" + relationName)
-                          + (" to " + name + "/" + managed)
-                          + (": " + name + "/" + managed + " not found"));
-                }
-              }
-            });
+        .forEach((relationName, relation) -> {
+          for (String managed : relation.manages()) {
+            if (!resource.relations().containsKey(managed)) {
+              throw new DefraException(
+                  ErrorCode.INVALID_ARGUMENT,
+                  PolicyFault.BAD_INPUT.text("invalid relation managament definition: %w: policy")
+                      + (": edge defined from " + name + "/" + relationName)
+                      + (" to " + name + "/" + managed)
+                      + (": " + name + "/" + managed + " not found"));
+            }
+          }
+        });
   }
 
   private void namesDiffer(String name, Resource resource) {
@@ -80,21 +77,20 @@ final class PolicyRules {
   private void typesExist(String name, Resource resource) {
     resource
         .relations()
-        .forEach(
-            (relationName, relation) -> {
-              for (String type : relation.types()) {
-                String problem = typeProblem(type);
-                if (!problem.isEmpty()) {
-                  throw fault(
-                      "subject restriction: resource "
-                          + name
-                          + ", relation "
-                          + relationName
-                          + ": "
-                          + problem);
-                }
-              }
-            });
+        .forEach((relationName, relation) -> {
+          for (String type : relation.types()) {
+            String problem = typeProblem(type);
+            if (!problem.isEmpty()) {
+              throw fault(
+                  "subject restriction: resource "
+                      + name
+                      + ", relation "
+                      + relationName
+                      + ": "
+                      + problem);
+            }
+          }
+        });
   }
 
   private String typeProblem(String type) {

@@ -211,11 +211,10 @@ public final class AddedRelations {
     }
     return primary.fields().stream()
         .filter(it -> it.isPrimary() && RelationSides.leadsTo(primary, it, secondary))
-        .filter(
-            it ->
-                RelationSides.otherSide(primary, it, secondary)
-                    .filter(other -> !other.name().equals(field.name()))
-                    .isEmpty())
+        .filter(it ->
+            RelationSides.otherSide(primary, it, secondary)
+                .filter(other -> !other.name().equals(field.name()))
+                .isEmpty())
         .toList();
   }
 

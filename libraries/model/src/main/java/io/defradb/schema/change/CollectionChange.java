@@ -42,12 +42,11 @@ public final class CollectionChange {
       newDefinitions.add(
           new Definition(after.getOrDefault(id, CollectionDescription.NONE), version.schema()));
     }
-    after.forEach(
-        (id, description) -> {
-          if (!before.containsKey(id)) {
-            newDefinitions.add(Definition.added(description));
-          }
-        });
+    after.forEach((id, description) -> {
+      if (!before.containsKey(id)) {
+        newDefinitions.add(Definition.added(description));
+      }
+    });
     rules.checkCollectionPatch(newDefinitions, oldDefinitions);
     return changes(all, before, after);
   }

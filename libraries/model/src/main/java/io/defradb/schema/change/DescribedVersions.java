@@ -77,10 +77,9 @@ public final class DescribedVersions {
   public static CollectionVersion later(CollectionVersion one, CollectionVersion other) {
     boolean isFromOther =
         one.sources().stream()
-            .anyMatch(
-                source ->
-                    source instanceof CollectionVersion.Source.Collection from
-                        && from.sourceCollectionId().equals(other.versionId()));
+            .anyMatch(source ->
+                source instanceof CollectionVersion.Source.Collection from
+                    && from.sourceCollectionId().equals(other.versionId()));
     return isFromOther ? one : other;
   }
 

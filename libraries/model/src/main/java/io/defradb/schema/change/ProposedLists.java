@@ -48,10 +48,9 @@ final class ProposedLists {
     }
     return proposed.stream()
         .filter(target -> leadsTo(host, field, target))
-        .filter(
-            target ->
-                target.fields().stream()
-                    .anyMatch(back -> !back.kind().isArray() && leadsTo(target, back, host)))
+        .filter(target ->
+            target.fields().stream()
+                .anyMatch(back -> !back.kind().isArray() && leadsTo(target, back, host)))
         .findFirst();
   }
 

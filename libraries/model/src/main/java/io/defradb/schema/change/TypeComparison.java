@@ -107,12 +107,11 @@ public final class TypeComparison {
         .forEach(it -> steps.add("Treat " + place(it) + " as a decimal."));
     now.logicalTypes()
         .byField()
-        .forEach(
-            (field, logical) -> {
-              if (!logical.equals(was.logicalTypes().byField().get(field))) {
-                steps.add("Give " + place(field) + " the logical type " + logical + ".");
-              }
-            });
+        .forEach((field, logical) -> {
+          if (!logical.equals(was.logicalTypes().byField().get(field))) {
+            steps.add("Give " + place(field) + " the logical type " + logical + ".");
+          }
+        });
     return steps;
   }
 
@@ -139,13 +138,12 @@ public final class TypeComparison {
         .forEach(it -> reasons.add(replaceField("@decimal cannot be removed from " + place(it))));
     was.logicalTypes()
         .byField()
-        .forEach(
-            (field, type) -> {
-              LogicalType next = now.logicalTypes().byField().get(field);
-              if (next == null || !type.union(next).equals(next)) {
-                reasons.add(replaceField("@logical of " + place(field) + " can only be widened"));
-              }
-            });
+        .forEach((field, type) -> {
+          LogicalType next = now.logicalTypes().byField().get(field);
+          if (next == null || !type.union(next).equals(next)) {
+            reasons.add(replaceField("@logical of " + place(field) + " can only be widened"));
+          }
+        });
     if (old.isBranchable() != wanted.isBranchable()) {
       reasons.add("@branchable of " + old.name() + " cannot change: " + NEW_TYPE);
     }

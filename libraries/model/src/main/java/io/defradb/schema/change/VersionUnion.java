@@ -37,14 +37,13 @@ public record VersionUnion(CollectionVersion local, CollectionVersion remote) {
   public static Optional<String> conflict(CollectionVersion one, CollectionVersion other) {
     return one.fields().stream()
         .map(CollectionField::name)
-        .filter(
-            name -> {
-              CollectionField field = one.field(name).orElseThrow();
-              CollectionField same = other.field(name).orElse(field);
-              return !field.kind().isSame(same.kind(), other.collectionId())
-                  || field.isInSchema() != same.isInSchema()
-                  || (field.isStored() && field.crdt() != same.crdt());
-            })
+        .filter(name -> {
+          CollectionField field = one.field(name).orElseThrow();
+          CollectionField same = other.field(name).orElse(field);
+          return !field.kind().isSame(same.kind(), other.collectionId())
+              || field.isInSchema() != same.isInSchema()
+              || (field.isStored() && field.crdt() != same.crdt());
+        })
         .findFirst();
   }
 
@@ -58,12 +57,11 @@ public record VersionUnion(CollectionVersion local, CollectionVersion remote) {
         kind ->
             kind.target(id)
                 .filter(target -> newIds.containsKey(target) || newIds.containsKey(id))
-                .<SchemaFieldKind>map(
-                    target ->
-                        target.equals(id)
-                            ? new SchemaFieldKind.SelfRef("", kind.isArray())
-                            : new SchemaFieldKind.CollectionRef(
-                                newIds.getOrDefault(target, target), kind.isArray()))
+                .<SchemaFieldKind>map(target ->
+                    target.equals(id)
+                        ? new SchemaFieldKind.SelfRef("", kind.isArray())
+                        : new SchemaFieldKind.CollectionRef(
+                            newIds.getOrDefault(target, target), kind.isArray()))
                 .orElse(kind);
     Schema schema = version.schema();
     List<SchemaField> shared =

@@ -85,11 +85,10 @@ public record CollectionDraft(
   public boolean hasPrimarySideOf(String host, Field field) {
     return field.leadsTo(name)
         && fields.stream()
-            .anyMatch(
-                other ->
-                    other.isMarkedPrimary()
-                        && other.leadsTo(host)
-                        && Objects.equals(other.relationName(), field.relationName()));
+            .anyMatch(other ->
+                other.isMarkedPrimary()
+                    && other.leadsTo(host)
+                    && Objects.equals(other.relationName(), field.relationName()));
   }
 
   /** Returns a copy with other fields. */

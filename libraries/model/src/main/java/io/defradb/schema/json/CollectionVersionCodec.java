@@ -222,13 +222,12 @@ public final class CollectionVersionCodec {
         JSON.objectNode().put("id", policy.id()).put("resource", policy.resourceName());
     policy
         .fields()
-        .forEach(
-            (name, field) ->
-                tree.withArrayProperty("fields")
-                    .addObject()
-                    .put("name", name)
-                    .put("read", field.read())
-                    .put("update", field.update()));
+        .forEach((name, field) ->
+            tree.withArrayProperty("fields")
+                .addObject()
+                .put("name", name)
+                .put("read", field.read())
+                .put("update", field.update()));
     return tree;
   }
 

@@ -105,16 +105,15 @@ final class CollectionRules {
         if (kind != null && definition.version().isActive()) {
           kind.target(definition.version().collectionId())
               .filter(target -> !active.contains(target))
-              .ifPresent(
-                  target ->
-                      validationErrors.add(
-                          "no type found for given name",
-                          "Type",
-                          target,
-                          "Place",
-                          definition.place(field.name()),
-                          "Remedy",
-                          "keep a version of the related collection active"));
+              .ifPresent(target ->
+                  validationErrors.add(
+                      "no type found for given name",
+                      "Type",
+                      target,
+                      "Place",
+                      definition.place(field.name()),
+                      "Remedy",
+                      "keep a version of the related collection active"));
         }
       }
     }

@@ -226,16 +226,15 @@ final class RelationRules {
         schema
             .field(field.name() + "_id")
             .filter(key -> !key.kind().equals(new SchemaFieldKind.Scalar(FieldKind.ID)))
-            .ifPresent(
-                key ->
-                    validationErrors.add(
-                        "relational id field of invalid kind",
-                        "Field",
-                        key.name(),
-                        "Expected",
-                        FieldKind.ID.sdl(),
-                        "Actual",
-                        key.kind().text()));
+            .ifPresent(key ->
+                validationErrors.add(
+                    "relational id field of invalid kind",
+                    "Field",
+                    key.name(),
+                    "Expected",
+                    FieldKind.ID.sdl(),
+                    "Actual",
+                    key.kind().text()));
       }
     }
   }

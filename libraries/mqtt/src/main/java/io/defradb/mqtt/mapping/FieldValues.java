@@ -116,9 +116,8 @@ record FieldValues(TopicRule rule, Instant received) {
       case BOOLEAN ->
           Optional.ofNullable(BooleanText.parse(bare))
               .or(() -> Optional.ofNullable(CONNECTION.get(bare.toLowerCase(Locale.ROOT))))
-              .orElseThrow(
-                  () ->
-                      invalid("the value is neither true nor false, such as ON or 0", field, text));
+              .orElseThrow(() ->
+                  invalid("the value is neither true nor false, such as ON or 0", field, text));
       case DATE_TIME -> time(field, bare);
       default -> bare;
     };
@@ -187,19 +186,16 @@ record FieldValues(TopicRule rule, Instant received) {
     }
     return offsets.stream()
         .map(local::toInstant)
-        .filter(
-            time ->
-                offsets.size() == 1
-                    || Duration.between(time, received).abs().compareTo(DELAY_MAX) <= 0)
+        .filter(time ->
+            offsets.size() == 1 || Duration.between(time, received).abs().compareTo(DELAY_MAX) <= 0)
         .findFirst()
-        .orElseThrow(
-            () ->
-                invalid(
-                    "the time occurs twice in "
-                        + rule.timeZone()
-                        + ", and the message is too late to tell which is meant",
-                    field,
-                    text));
+        .orElseThrow(() ->
+            invalid(
+                "the time occurs twice in "
+                    + rule.timeZone()
+                    + ", and the message is too late to tell which is meant",
+                field,
+                text));
   }
 
   private Instant ofEpoch(String field, String text) {

@@ -58,10 +58,8 @@ public final class MessageMapper {
     CollectionVersion type =
         types
             .apply(name)
-            .orElseThrow(
-                () ->
-                    new DefraException(
-                        ErrorCode.COLLECTION_NOT_FOUND, "the node has no type " + name));
+            .orElseThrow(() ->
+                new DefraException(ErrorCode.COLLECTION_NOT_FOUND, "the node has no type " + name));
     type.requireNoView();
     if (type.policy() != null && owner.isAnonymous()) {
       throw new DefraException(

@@ -133,19 +133,16 @@ final class TopicMapping {
     if (values.isEmpty()
         || (!wantsOnlyKey
             && values.entrySet().stream()
-                .allMatch(
-                    it ->
-                        key.contains(it.getKey())
-                            || (it.getValue().isNull() && !rule.isUpdating())))) {
+                .allMatch(it ->
+                    key.contains(it.getKey()) || (it.getValue().isNull() && !rule.isUpdating())))) {
       return new Reading.Empty(rule, missing);
     }
     List<Instant> times = new ArrayList<>();
-    values.forEach(
-        (name, value) -> {
-          if (kind(name) == FieldKind.DATE_TIME && value instanceof Value.Text time) {
-            times.add(DateTimes.instant(time.value()));
-          }
-        });
+    values.forEach((name, value) -> {
+      if (kind(name) == FieldKind.DATE_TIME && value instanceof Value.Text time) {
+        times.add(DateTimes.instant(time.value()));
+      }
+    });
     var convert = new FieldValues(rule, message.time());
     Map<String, String> texts = new HashMap<>(rule.constants());
     texts.putAll(Objects.requireNonNull(filter.match(message.topic())));
@@ -156,18 +153,17 @@ final class TopicMapping {
       values.remove(rule.time(), Value.NULL);
       texts.put(rule.time(), message.time().toString());
     }
-    texts.forEach(
-        (name, text) -> {
-          Value value = convert.ofText(name, kind(name), text);
-          Value ofPayload = values.put(name, value);
-          if (ofPayload != null && !ofPayload.equals(value)) {
-            throw new DefraException(
-                ErrorCode.INVALID_VALUE,
-                "the payload has another value than the topic or the rule",
-                "Field",
-                name);
-          }
-        });
+    texts.forEach((name, text) -> {
+      Value value = convert.ofText(name, kind(name), text);
+      Value ofPayload = values.put(name, value);
+      if (ofPayload != null && !ofPayload.equals(value)) {
+        throw new DefraException(
+            ErrorCode.INVALID_VALUE,
+            "the payload has another value than the topic or the rule",
+            "Field",
+            name);
+      }
+    });
     boolean isRepeatable = isStated || !key.contains(rule.time());
     Map<String, Value> keyValues = new LinkedHashMap<>();
     for (String name : key) {
@@ -212,29 +208,25 @@ final class TopicMapping {
       properties(item).forEach((name, input) -> inputs.put((String) name, input));
     }
     rule.fields()
-        .forEach(
-            (name, path) -> {
-              for (String each : path.split(TopicRule.OR, -1)) {
-                if (!inputs.containsKey(name)) {
-                  PayloadPath.visit(
-                      rule.each().isEmpty() ? null : payload,
-                      each,
-                      input -> inputs.put(name, input));
-                  PayloadPath.visit(item, each, input -> inputs.put(name, input));
-                }
-              }
-              if (!inputs.containsKey(name)) {
-                missing.add(name);
-              }
-            });
+        .forEach((name, path) -> {
+          for (String each : path.split(TopicRule.OR, -1)) {
+            if (!inputs.containsKey(name)) {
+              PayloadPath.visit(
+                  rule.each().isEmpty() ? null : payload, each, input -> inputs.put(name, input));
+              PayloadPath.visit(item, each, input -> inputs.put(name, input));
+            }
+          }
+          if (!inputs.containsKey(name)) {
+            missing.add(name);
+          }
+        });
     Map<String, Value> values = new LinkedHashMap<>();
-    inputs.forEach(
-        (name, input) ->
-            values.put(
-                name,
-                FieldValues.isAbsent(kind(name), input)
-                    ? Value.NULL
-                    : convert.ofJson(name, kind(name), input)));
+    inputs.forEach((name, input) ->
+        values.put(
+            name,
+            FieldValues.isAbsent(kind(name), input)
+                ? Value.NULL
+                : convert.ofJson(name, kind(name), input)));
     return values;
   }
 

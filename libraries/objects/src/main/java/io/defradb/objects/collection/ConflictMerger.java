@@ -46,31 +46,28 @@ record ConflictMerger(DocumentStore store, ObjectLoader<?> loader) {
     return new Requests(store)
         .byDocIds(loader.mapping.name(), loader.fields(store), List.of(docId)).stream()
             .findAny()
-            .map(
-                row -> {
-                  Map<String, Value> changes = new HashMap<>();
-                  loader.mapping.fields().stream()
-                      .filter(ConflictMerger::isMergeable)
-                      .forEach(
-                          field ->
-                              changes.put(field.name(), merged(row, field, ownFields::contains)));
-                  loader
-                      .mapping
-                      .absent()
-                      .aliases()
-                      .forEach(
-                          (alias, name) -> {
-                            Value merged = changes.get(name);
-                            if (merged != null && alias.equals(sharedName(row, name))) {
-                              changes.put(alias, merged);
-                            }
-                          });
-                  changes.entrySet().removeAll(row.values().entrySet());
-                  if (!changes.isEmpty()) {
-                    store.update(loader.mapping.name(), docId, changes);
-                  }
-                  return row.with(changes);
-                });
+            .map(row -> {
+              Map<String, Value> changes = new HashMap<>();
+              loader.mapping.fields().stream()
+                  .filter(ConflictMerger::isMergeable)
+                  .forEach(
+                      field -> changes.put(field.name(), merged(row, field, ownFields::contains)));
+              loader
+                  .mapping
+                  .absent()
+                  .aliases()
+                  .forEach((alias, name) -> {
+                    Value merged = changes.get(name);
+                    if (merged != null && alias.equals(sharedName(row, name))) {
+                      changes.put(alias, merged);
+                    }
+                  });
+              changes.entrySet().removeAll(row.values().entrySet());
+              if (!changes.isEmpty()) {
+                store.update(loader.mapping.name(), docId, changes);
+              }
+              return row.with(changes);
+            });
   }
 
   /**
@@ -149,11 +146,10 @@ record ConflictMerger(DocumentStore store, ObjectLoader<?> loader) {
     return loader.mapping.absent().aliases().entrySet().stream()
         .filter(it -> it.getValue().equals(name))
         .map(Map.Entry::getKey)
-        .filter(
-            alias ->
-                row.values().containsKey(alias)
-                    && kinds.get(alias) == kinds.get(name)
-                    && loader.load(store, row).value(name).equals(row.values().get(alias)))
+        .filter(alias ->
+            row.values().containsKey(alias)
+                && kinds.get(alias) == kinds.get(name)
+                && loader.load(store, row).value(name).equals(row.values().get(alias)))
         .findAny()
         .orElse(name);
   }

@@ -123,14 +123,13 @@ final class ConflictWatch<T> extends FeedWatch {
     var graph = new CommitGraph(store, docId);
     try {
       return conflicts.stream()
-          .filter(
-              it ->
-                  !(it.get("kept") instanceof Map<?, ?> kept
-                      && it.get("lost") instanceof Map<?, ?> lost
-                      && graph.areFollowed(
-                          List.of(
-                              graph.get(String.valueOf(kept.get("cid"))),
-                              graph.get(String.valueOf(lost.get("cid")))))))
+          .filter(it ->
+              !(it.get("kept") instanceof Map<?, ?> kept
+                  && it.get("lost") instanceof Map<?, ?> lost
+                  && graph.areFollowed(
+                      List.of(
+                          graph.get(String.valueOf(kept.get("cid"))),
+                          graph.get(String.valueOf(lost.get("cid")))))))
           .toList();
     } catch (CommitGraph.IncompleteException unknown) {
       return conflicts;

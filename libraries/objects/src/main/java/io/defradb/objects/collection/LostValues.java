@@ -76,13 +76,12 @@ final class LostValues<T> {
             .flatMap(head -> head.fields().keySet().stream())
             .filter(kinds::containsKey)
             .distinct()
-            .map(
-                field ->
-                    new Loss(
-                        field,
-                        kept.values().getOrDefault(field, Value.NULL),
-                        heads.get(0).cid(),
-                        heads.get(heads.size() - 1).cid()))
+            .map(field ->
+                new Loss(
+                    field,
+                    kept.values().getOrDefault(field, Value.NULL),
+                    heads.get(0).cid(),
+                    heads.get(heads.size() - 1).cid()))
             .toList();
     return losses.isEmpty() ? Optional.empty() : Optional.of(conflict(losses, true));
   }
@@ -159,13 +158,12 @@ final class LostValues<T> {
         && (current.equals(loss.value)
             || (isMerged
                 && ancestor(loss)
-                    .filter(
-                        row ->
-                            ThreeWayMerge.includes(
-                                    row.values().getOrDefault(loss.field, Value.NULL),
-                                    current,
-                                    loss.value)
-                                && isShown(row, loss))
+                    .filter(row ->
+                        ThreeWayMerge.includes(
+                                row.values().getOrDefault(loss.field, Value.NULL),
+                                current,
+                                loss.value)
+                            && isShown(row, loss))
                     .isPresent()))
         && !(isMerged
             && new ConflictMerger(store, loader)

@@ -153,11 +153,10 @@ final class MappedCollection<T> extends MappedQuery<T> implements TypedCollectio
         (transaction, fields) ->
             transaction
                 .find(name(), key, fields)
-                .orElseGet(
-                    () -> {
-                      saver.saveAll(transaction, List.of(initial));
-                      return transaction.find(name(), key, fields).orElseThrow();
-                    }));
+                .orElseGet(() -> {
+                  saver.saveAll(transaction, List.of(initial));
+                  return transaction.find(name(), key, fields).orElseThrow();
+                }));
   }
 
   private void add(

@@ -59,13 +59,12 @@ final class ObjectChange<T> {
     Map<String, Value> values = new HashMap<>(seen);
     Map<String, Value> earlier = mapping.encode(read);
     // A default such as the current time differs at each read.
-    values.replaceAll(
-        (field, value) ->
-            showsDefault(field)
-                    && !mapping.absent().aliases().containsValue(field)
-                    && !mapping.type().isRecord()
-                ? earlier.getOrDefault(field, value)
-                : value);
+    values.replaceAll((field, value) ->
+        showsDefault(field)
+                && !mapping.absent().aliases().containsValue(field)
+                && !mapping.type().isRecord()
+            ? earlier.getOrDefault(field, value)
+            : value);
     return mapping.links().stream().allMatch(link -> hasSameLink(link, read))
         && (values.equals(earlier) || isReadBack(read, values));
   }
@@ -116,19 +115,18 @@ final class ObjectChange<T> {
   /** Also writes the unset fields whose defaults would follow the changed values. */
   private void keepDerivedDefaults(
       T object, Map<String, Value> values, Map<String, Value> changes) {
-    values.forEach(
-        (field, value) -> {
-          if (!value.isNull()
-              && stored.value(field).isNull()
-              && !changes.containsKey(field)
-              && !mapping.absent().aliases().containsValue(field)) {
-            Map<String, Value> others = new HashMap<>(values);
-            others.remove(field);
-            if (!isReadBack(object, others)) {
-              changes.put(field, value);
-            }
-          }
-        });
+    values.forEach((field, value) -> {
+      if (!value.isNull()
+          && stored.value(field).isNull()
+          && !changes.containsKey(field)
+          && !mapping.absent().aliases().containsValue(field)) {
+        Map<String, Value> others = new HashMap<>(values);
+        others.remove(field);
+        if (!isReadBack(object, others)) {
+          changes.put(field, value);
+        }
+      }
+    });
   }
 
   private boolean showsDefault(String field) {
@@ -169,12 +167,11 @@ final class ObjectChange<T> {
     Function<Predicate<String>, Value> keeping =
         isKept -> {
           var parts = new UnknownParts(isKept, mapping::renamedFrom, mapping.typeProperties());
-          values.forEach(
-              (other, value) -> {
-                if (!other.equals(field)) {
-                  parts.noteOtherField(stored.value(other), seen(other), value);
-                }
-              });
+          values.forEach((other, value) -> {
+            if (!other.equals(field)) {
+              parts.noteOtherField(stored.value(other), seen(other), value);
+            }
+          });
           Value kept =
               parts.keep(
                   stored.value(field).isNull() ? seen(field) : stored.value(field),
@@ -193,11 +190,10 @@ final class ObjectChange<T> {
         };
     Set<String> unknown = new HashSet<>();
     Value complete =
-        keeping.apply(
-            name -> {
-              unknown.add(name);
-              return true;
-            });
+        keeping.apply(name -> {
+          unknown.add(name);
+          return true;
+        });
     if (complete.equals(changed) || isReadBack(object, values, field, complete)) {
       return complete;
     }

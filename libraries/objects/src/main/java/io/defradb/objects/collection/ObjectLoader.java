@@ -64,18 +64,17 @@ final class ObjectLoader<T> {
     mapping
         .absent()
         .aliases()
-        .forEach(
-            (alias, name) -> {
-              if (all.containsKey(alias)
-                  && mapping.fields().stream()
-                      .anyMatch(it -> it.isCounter() && it.name().equals(name))) {
-                throw new DefraException(
-                    ErrorCode.INVALID_SCHEMA,
-                    "a counter cannot be renamed with @JsonAlias; keep its field with @JsonProperty",
-                    "Field",
-                    alias);
-              }
-            });
+        .forEach((alias, name) -> {
+          if (all.containsKey(alias)
+              && mapping.fields().stream()
+                  .anyMatch(it -> it.isCounter() && it.name().equals(name))) {
+            throw new DefraException(
+                ErrorCode.INVALID_SCHEMA,
+                "a counter cannot be renamed with @JsonAlias; keep its field with @JsonProperty",
+                "Field",
+                alias);
+          }
+        });
     all.putAll(fields);
     return all;
   }

@@ -79,18 +79,14 @@ final class ObjectSaver<T> {
     List<Draft<T>> drafts = objects.stream().map(this::draft).toList();
     if (isSelfContained
         && drafts.stream()
-            .allMatch(
-                it ->
-                    (it.isNew || (isPlain && !hasIdZero(it) && !hasUnsetValue(it)))
-                        && cleared(it).isEmpty())) {
-      return Retries.run(
-          () -> {
-            store.save(
-                mapping.name(),
-                drafts.stream().map(Draft::values).toList(),
-                !mapping.ids().isEmpty());
-            return drafts.stream().map(Draft::object).toList();
-          });
+            .allMatch(it ->
+                (it.isNew || (isPlain && !hasIdZero(it) && !hasUnsetValue(it)))
+                    && cleared(it).isEmpty())) {
+      return Retries.run(() -> {
+        store.save(
+            mapping.name(), drafts.stream().map(Draft::values).toList(), !mapping.ids().isEmpty());
+        return drafts.stream().map(Draft::object).toList();
+      });
     }
     // An object can link to an earlier object of the same call.
     boolean isSequential = mapping.links().stream().anyMatch(it -> it.target() == mapping.type());
@@ -138,11 +134,10 @@ final class ObjectSaver<T> {
   /** Returns whether a primitive is 0 or false, which must not be written to an unset field. */
   private boolean hasUnsetValue(Draft<T> draft) {
     return mapping.fields().stream()
-        .anyMatch(
-            it ->
-                !it.isId()
-                    && it.unsetValue() != null
-                    && it.unsetValue().equals(it.valueIn(draft.object)));
+        .anyMatch(it ->
+            !it.isId()
+                && it.unsetValue() != null
+                && it.unsetValue().equals(it.valueIn(draft.object)));
   }
 
   /** Returns the nulls that need a commit, because an unset field would be read as its default. */
@@ -176,12 +171,11 @@ final class ObjectSaver<T> {
       }
     }
     store.save(mapping.name(), documents, !mapping.ids().isEmpty());
-    sequels.forEach(
-        (key, sequel) -> {
-          if (!sequel.isEmpty()) {
-            store.update(mapping.name(), loader.docId(store, key).orElseThrow(), sequel);
-          }
-        });
+    sequels.forEach((key, sequel) -> {
+      if (!sequel.isEmpty()) {
+        store.update(mapping.name(), loader.docId(store, key).orElseThrow(), sequel);
+      }
+    });
     return withRelations(store, drafts.stream().map(Draft::object).toList(), documents);
   }
 
@@ -241,10 +235,9 @@ final class ObjectSaver<T> {
     }
     sequel
         .keySet()
-        .removeIf(
-            field ->
-                (!stored.value(field).isNull() && !mapping.absent().aliases().containsValue(field))
-                    || change.seen(field).isNull());
+        .removeIf(field ->
+            (!stored.value(field).isNull() && !mapping.absent().aliases().containsValue(field))
+                || change.seen(field).isNull());
     Map<String, Value> document = new HashMap<>(draft.values);
     document.replaceAll((field, value) -> stored.value(field));
     mapping.links().forEach(link -> document.put(link.linkField(), stored.value(link.linkField())));
@@ -291,20 +284,19 @@ final class ObjectSaver<T> {
     mapping
         .absent()
         .aliases()
-        .forEach(
-            (alias, field) -> {
-              Value value = values.get(field);
-              FieldKind kind = kinds.get(field);
-              if (value != null && kind != null && kind.asStored() == kinds.get(alias)) {
-                values.put(alias, value);
-              } else if (value != null && !value.isNull()) {
-                mapping.warnOnce(
-                    ("%s.%s is saved without its former name %s, because the type in this database has no"
-                            + " such field of the same kind. Earlier versions do not get the value."
-                            + " Keep the name with @JsonProperty instead of @JsonAlias")
-                        .formatted(mapping.name(), field, alias));
-              }
-            });
+        .forEach((alias, field) -> {
+          Value value = values.get(field);
+          FieldKind kind = kinds.get(field);
+          if (value != null && kind != null && kind.asStored() == kinds.get(alias)) {
+            values.put(alias, value);
+          } else if (value != null && !value.isNull()) {
+            mapping.warnOnce(
+                ("%s.%s is saved without its former name %s, because the type in this database has no"
+                        + " such field of the same kind. Earlier versions do not get the value."
+                        + " Keep the name with @JsonProperty instead of @JsonAlias")
+                    .formatted(mapping.name(), field, alias));
+          }
+        });
     return values;
   }
 
@@ -316,15 +308,14 @@ final class ObjectSaver<T> {
         loader
             .relations
             .docId(store, link, target)
-            .orElseThrow(
-                () ->
-                    new DefraException(
-                        ErrorCode.DOCUMENT_NOT_FOUND,
-                        "no object has the ID of a link; save that object first",
-                        "Field",
-                        link.name(),
-                        "ID",
-                        String.valueOf(target.id()))));
+            .orElseThrow(() ->
+                new DefraException(
+                    ErrorCode.DOCUMENT_NOT_FOUND,
+                    "no object has the ID of a link; save that object first",
+                    "Field",
+                    link.name(),
+                    "ID",
+                    String.valueOf(target.id()))));
   }
 
   /** Returns the written objects with relations that can be loaded. */

@@ -29,24 +29,21 @@ final class QueryRun<T> {
     QueryPlan<T> certain =
         given.withConditions(
             resolved.stream()
-                .filter(
-                    it ->
-                        it.fields().stream()
-                            .noneMatch(field -> field.isReinterpreted() || isDefaulted(field))));
+                .filter(it ->
+                    it.fields().stream()
+                        .noneMatch(field -> field.isReinterpreted() || isDefaulted(field))));
     this.plan =
         given.withConditions(
             resolved.stream()
-                .map(
-                    it ->
-                        it.graphql() != null
-                                && it.fields().stream()
-                                    .anyMatch(
-                                        field ->
-                                            field.isReinterpreted()
-                                                || (isDefaulted(field)
-                                                    && differsFromStored(field, certain)))
-                            ? it.inJava()
-                            : it));
+                .map(it ->
+                    it.graphql() != null
+                            && it.fields().stream()
+                                .anyMatch(field ->
+                                    field.isReinterpreted()
+                                        || (isDefaulted(field)
+                                            && differsFromStored(field, certain)))
+                        ? it.inJava()
+                        : it));
   }
 
   private boolean isDefaulted(MappedField field) {
@@ -61,10 +58,9 @@ final class QueryRun<T> {
     String name = field.outermost().name();
     if (field.kind().isArray() // no filter selects an unset list
         || loader.mapping.absent().aliases().entrySet().stream()
-            .anyMatch(
-                alias ->
-                    alias.getValue().equals(name)
-                        && loader.fields(store).containsKey(alias.getKey()))) {
+            .anyMatch(alias ->
+                alias.getValue().equals(name)
+                    && loader.fields(store).containsKey(alias.getKey()))) {
       return true;
     }
     Map<String, ?> unset = Map.of(name, Collections.singletonMap("_eq", null));
@@ -81,10 +77,9 @@ final class QueryRun<T> {
         plan.order().stream().allMatch(SortKey::isStoredInOrder)
             && plan.order().stream()
                 .map(SortKey::field)
-                .noneMatch(
-                    field ->
-                        (isDefaulted(field) || (field.unsetValue() != null && !field.isId()))
-                            && differsFromStored(field, plan));
+                .noneMatch(field ->
+                    (isDefaulted(field) || (field.unsetValue() != null && !field.isId()))
+                        && differsFromStored(field, plan));
     String order =
         isSorted && !plan.order().isEmpty()
             ? " order: " + plan.order().stream().map(SortKey::toGraphql).toList()
@@ -96,10 +91,9 @@ final class QueryRun<T> {
         loader
             .load(store, select(order, 0, QueryPlan.UNLIMITED), plan.included(), onUnreadable)
             .stream()
-            .filter(
-                result ->
-                    plan.conditions().stream()
-                        .allMatch(next -> next.graphql() != null || next.java().test(result)));
+            .filter(result ->
+                plan.conditions().stream()
+                    .allMatch(next -> next.graphql() != null || next.java().test(result)));
     return (isSorted
             ? results
             : results.sorted(Comparator.comparing(Loaded::object, this::compare)))

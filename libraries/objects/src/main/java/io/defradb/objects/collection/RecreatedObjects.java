@@ -60,12 +60,11 @@ record RecreatedObjects(DocumentStore store, ClassMapping<?> mapping) {
 
   private List<Row> keys(Collection<String> docIds, Map<String, ?> filter, boolean isDeletedShown) {
     return Requests.parts(docIds).stream()
-        .map(
-            part ->
-                "showDeleted: "
-                    + isDeletedShown
-                    + " docID: "
-                    + part.stream().map(Requests::quoted).toList())
+        .map(part ->
+            "showDeleted: "
+                + isDeletedShown
+                + " docID: "
+                + part.stream().map(Requests::quoted).toList())
         .flatMap(
             arguments -> Row.select(store, mapping.name(), idFields(), filter, arguments).stream())
         .toList();

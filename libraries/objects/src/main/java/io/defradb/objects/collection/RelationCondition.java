@@ -34,13 +34,12 @@ record RelationCondition<T>(
   static <T> MappedRelation require(ClassMapping<T> mapping, Property<T, ?> property) {
     return mapping
         .relation(property)
-        .orElseThrow(
-            () ->
-                new DefraException(
-                    ErrorCode.INVALID_ARGUMENT,
-                    "the property is not a ToOne or a ToMany",
-                    "Collection",
-                    mapping.name()));
+        .orElseThrow(() ->
+            new DefraException(
+                ErrorCode.INVALID_ARGUMENT,
+                "the property is not a ToOne or a ToMany",
+                "Collection",
+                mapping.name()));
   }
 
   /** Returns nothing if the filter does not concern a relation. */

@@ -95,23 +95,19 @@ record Relations(
   List<String> docIdsWithDeleted(DocumentStore store, MappedRelation relation, ToOne<?> link) {
     ObjectLoader<?> target = target(relation);
     return docId(store, relation, link)
-        .map(
-            it ->
-                List.copyOf(
-                    new RecreatedObjects(store, target.mapping)
-                        .withPredecessors(List.of(it))
-                        .keySet()))
-        .orElseGet(
-            () ->
-                Row.select(
-                        store,
-                        target.mapping.name(),
-                        Map.of(),
-                        Row.filterOf(target.key(Objects.requireNonNull(link.id()))),
-                        "showDeleted: true")
-                    .stream()
-                    .map(Row::docId)
-                    .toList());
+        .map(it ->
+            List.copyOf(
+                new RecreatedObjects(store, target.mapping).withPredecessors(List.of(it)).keySet()))
+        .orElseGet(() ->
+            Row.select(
+                    store,
+                    target.mapping.name(),
+                    Map.of(),
+                    Row.filterOf(target.key(Objects.requireNonNull(link.id()))),
+                    "showDeleted: true")
+                .stream()
+                .map(Row::docId)
+                .toList());
   }
 
   static Optional<String> linkIn(Row row, MappedRelation link) {

@@ -51,15 +51,14 @@ record Requests(DocumentStore store) {
   /** Returns those of some documents that exist. */
   List<Row> byDocIds(String collection, Map<String, FieldKind> fields, Collection<String> docIds) {
     return parts(docIds).stream()
-        .flatMap(
-            part ->
-                Row.select(
-                    store,
-                    collection,
-                    fields,
-                    Map.of(),
-                    "docID: " + part.stream().map(Requests::quoted).toList())
-                    .stream())
+        .flatMap(part ->
+            Row.select(
+                store,
+                collection,
+                fields,
+                Map.of(),
+                "docID: " + part.stream().map(Requests::quoted).toList())
+                .stream())
         .toList();
   }
 }

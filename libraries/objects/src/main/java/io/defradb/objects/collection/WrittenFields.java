@@ -30,19 +30,17 @@ record WrittenFields(Requests requests, ClassMapping<?> mapping) {
   private void removeUnset(List<Row> rows) {
     List<Cell> nulls =
         rows.stream()
-            .flatMap(
-                row ->
-                    mapping.absent().clearable().stream()
-                        .filter(field -> Value.NULL.equals(row.values().get(field)))
-                        .map(field -> new Cell(row, field)))
+            .flatMap(row ->
+                mapping.absent().clearable().stream()
+                    .filter(field -> Value.NULL.equals(row.values().get(field)))
+                    .map(field -> new Cell(row, field)))
             .toList();
     List<List<Map<?, ?>>> heads =
         requests.select(
             nulls.stream()
-                .map(
-                    cell ->
-                        "latestCommits(docID: %s, fieldName: \"%s\") { height }"
-                            .formatted(Requests.quoted(cell.row.docId()), cell.field))
+                .map(cell ->
+                    "latestCommits(docID: %s, fieldName: \"%s\") { height }"
+                        .formatted(Requests.quoted(cell.row.docId()), cell.field))
                 .toList());
     for (int i = 0; i < nulls.size(); i++) {
       if (heads.get(i).isEmpty()) {
@@ -71,10 +69,9 @@ record WrittenFields(Requests requests, ClassMapping<?> mapping) {
     List<List<Map<?, ?>>> histories =
         requests.select(
             different.stream()
-                .map(
-                    row ->
-                        "commits(docID: %s, fieldName: \"_C\") { height links { name } }"
-                            .formatted(Requests.quoted(row.docId())))
+                .map(row ->
+                    "commits(docID: %s, fieldName: \"_C\") { height links { name } }"
+                        .formatted(Requests.quoted(row.docId())))
                 .toList());
     for (int i = 0; i < different.size(); i++) {
       different
@@ -92,12 +89,11 @@ record WrittenFields(Requests requests, ClassMapping<?> mapping) {
 
   private static long lastWrite(List<Map<?, ?>> commits, Predicate<List<String>> ofFields) {
     return commits.stream()
-        .filter(
-            commit ->
-                ofFields.test(
-                    Requests.objects(commit, "links").stream()
-                        .map(link -> String.valueOf(link.get("name")))
-                        .toList()))
+        .filter(commit ->
+            ofFields.test(
+                Requests.objects(commit, "links").stream()
+                    .map(link -> String.valueOf(link.get("name")))
+                    .toList()))
         .mapToLong(commit -> Long.parseLong(String.valueOf(commit.get("height"))))
         .max()
         .orElse(0);

@@ -74,13 +74,12 @@ public record AbsentValues(
 
   private static Set<String> presetCounters(List<MappedField> fields, @Nullable Object empty) {
     return fields.stream()
-        .filter(
-            it ->
-                it.isCounter()
-                    && empty != null
-                    && hasInitialValue(it, empty)
-                    && it.valueIn(empty) instanceof Number initial
-                    && initial.doubleValue() != 0)
+        .filter(it ->
+            it.isCounter()
+                && empty != null
+                && hasInitialValue(it, empty)
+                && it.valueIn(empty) instanceof Number initial
+                && initial.doubleValue() != 0)
         .map(MappedField::name)
         .collect(Collectors.toSet());
   }

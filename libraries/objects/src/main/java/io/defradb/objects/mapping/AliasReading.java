@@ -78,12 +78,11 @@ final class AliasReading extends BeanDeserializerModifier {
         copyValue(tokens, value);
         values.put(name, value);
       }
-      aliases.forEach(
-          (alias, name) -> {
-            if (values.containsKey(alias)) {
-              values.put(name, values.remove(alias));
-            }
-          });
+      aliases.forEach((alias, name) -> {
+        if (values.containsKey(alias)) {
+          values.put(name, values.remove(alias));
+        }
+      });
       try (TokenBuffer object = context.bufferForInputBuffering(tokens)) {
         object.writeStartObject();
         for (Map.Entry<String, TokenBuffer> value : values.entrySet()) {

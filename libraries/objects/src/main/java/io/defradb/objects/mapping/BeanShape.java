@@ -57,12 +57,11 @@ record BeanShape(
       List<BeanPropertyWriter> properties = new ArrayList<>();
       serializer
           .properties()
-          .forEachRemaining(
-              it -> {
-                if (it instanceof BeanPropertyWriter writer && stored.contains(writer.getName())) {
-                  properties.add(writer);
-                }
-              });
+          .forEachRemaining(it -> {
+            if (it instanceof BeanPropertyWriter writer && stored.contains(writer.getName())) {
+              properties.add(writer);
+            }
+          });
       var types = mapper.getSerializerProviderInstance().findTypeSerializer(bean.getType());
       return new BeanShape(
           true,

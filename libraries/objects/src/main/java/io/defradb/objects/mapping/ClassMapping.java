@@ -166,12 +166,11 @@ public final class ClassMapping<T> {
   /** Returns the relation of a property; empty if it is none. */
   public Optional<MappedRelation> relation(Property<T, ?> property) {
     return relations.stream()
-        .filter(
-            it ->
-                property instanceof Property.Named<?, ?> named
-                    ? named.field().equals(it.name())
-                    : !(property instanceof Property.Nested)
-                        && it.property().hasAccessor(Accessors.name(property)))
+        .filter(it ->
+            property instanceof Property.Named<?, ?> named
+                ? named.field().equals(it.name())
+                : !(property instanceof Property.Nested)
+                    && it.property().hasAccessor(Accessors.name(property)))
         .findAny();
   }
 

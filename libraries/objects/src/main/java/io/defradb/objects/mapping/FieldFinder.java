@@ -33,14 +33,13 @@ record FieldFinder(Class<?> type, List<MappedField> fields) {
     return fields.stream()
         .filter(test)
         .findFirst()
-        .orElseThrow(
-            () ->
-                new DefraException(
-                    ErrorCode.INVALID_ARGUMENT,
-                    "this is not a stored property; name an accessor or a field, or use Filters.matching",
-                    "Class",
-                    type.getName(),
-                    "Property",
-                    name));
+        .orElseThrow(() ->
+            new DefraException(
+                ErrorCode.INVALID_ARGUMENT,
+                "this is not a stored property; name an accessor or a field, or use Filters.matching",
+                "Class",
+                type.getName(),
+                "Property",
+                name));
   }
 }

@@ -206,10 +206,9 @@ public final class MappedField {
   boolean hasRenamedConstants() {
     return singleClass().isEnum()
         && Stream.of(singleClass().getFields())
-            .anyMatch(
-                it ->
-                    it.isAnnotationPresent(JsonAlias.class)
-                        || it.isAnnotationPresent(JsonEnumDefaultValue.class));
+            .anyMatch(it ->
+                it.isAnnotationPresent(JsonAlias.class)
+                    || it.isAnnotationPresent(JsonEnumDefaultValue.class));
   }
 
   /** Returns whether Jackson can read an unknown name of an enum, by any of its means. */

@@ -34,10 +34,9 @@ public record MappedRelation(MappedField property) {
     InverseOf named = property.annotation(InverseOf.class);
     List<MappedRelation> links =
         related.links().stream()
-            .filter(
-                it ->
-                    ClassReader.name(it.target()).equals(owner.name())
-                        && (named == null || named.value().equals(it.name())))
+            .filter(it ->
+                ClassReader.name(it.target()).equals(owner.name())
+                    && (named == null || named.value().equals(it.name())))
             .toList();
     ClassReader.require(
         links.size() == 1,

@@ -112,10 +112,9 @@ public final class ReadCheck<T> {
   /** Also searches the other places, because a set reorders its elements. */
   private static boolean hasChangedElement(List<Value> stored, List<Value> read) {
     return IntStream.range(0, Math.min(stored.size(), read.size()))
-        .anyMatch(
-            i ->
-                differs(stored.get(i), read.get(i))
-                    && read.stream().allMatch(it -> differs(stored.get(i), it)));
+        .anyMatch(i ->
+            differs(stored.get(i), read.get(i))
+                && read.stream().allMatch(it -> differs(stored.get(i), it)));
   }
 
   private static boolean isSameTime(String one, String other) {

@@ -53,16 +53,15 @@ public final class TypeText {
    */
   private static String links(ClassMapping<?> mapping, List<MappedRelation> links) {
     return links.stream()
-        .map(
-            link -> {
-              Indexed index = link.property().index();
-              return " %1$s: %2$s @relation(name: \"%3$s_%1$s\") @index(unique: %4$s)"
-                  .formatted(
-                      link.name(),
-                      ClassReader.name(link.target()),
-                      mapping.name(),
-                      index != null && index.unique());
-            })
+        .map(link -> {
+          Indexed index = link.property().index();
+          return " %1$s: %2$s @relation(name: \"%3$s_%1$s\") @index(unique: %4$s)"
+              .formatted(
+                  link.name(),
+                  ClassReader.name(link.target()),
+                  mapping.name(),
+                  index != null && index.unique());
+        })
         .sorted()
         .collect(Collectors.joining());
   }

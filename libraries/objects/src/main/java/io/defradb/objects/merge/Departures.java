@@ -36,9 +36,8 @@ final class Departures {
       all.values().forEach(it -> ElementMatch.id(it).ifPresent(id -> elements.putIfAbsent(id, it)));
       known
           .values()
-          .forEach(
-              it ->
-                  ElementMatch.id(it).map(elements::get).ifPresent(source -> addParts(source, it)));
+          .forEach(it ->
+              ElementMatch.id(it).map(elements::get).ifPresent(source -> addParts(source, it)));
     }
   }
 
@@ -49,10 +48,9 @@ final class Departures {
   private void put(Departure departure) {
     bySeen.putIfAbsent(departure.seen, departure);
     ElementMatch.id(departure.seen)
-        .ifPresent(
-            id ->
-                byId.computeIfAbsent(id, any -> new LinkedHashMap<>())
-                    .putIfAbsent(departure.seen, departure));
+        .ifPresent(id ->
+            byId.computeIfAbsent(id, any -> new LinkedHashMap<>())
+                .putIfAbsent(departure.seen, departure));
   }
 
   List<Departure> all() {
@@ -66,10 +64,9 @@ final class Departures {
   /** Returns the objects that have the ID of an object, and can be of its class. */
   List<Departure> versionsOf(Value.Fields object, Set<String> typeProperties) {
     return ElementMatch.id(object).map(byId::get).orElse(Map.of()).values().stream()
-        .filter(
-            it ->
-                haveSameShape(it.seen, object)
-                    && !ElementMatch.areDistinct(it.seen, object, typeProperties))
+        .filter(it ->
+            haveSameShape(it.seen, object)
+                && !ElementMatch.areDistinct(it.seen, object, typeProperties))
         .toList();
   }
 

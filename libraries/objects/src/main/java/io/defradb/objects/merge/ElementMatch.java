@@ -73,28 +73,25 @@ final class ElementMatch {
     return left instanceof Value.Fields one
         && right instanceof Value.Fields other
         && Stream.concat(Stream.of("id"), typeProperties.stream())
-            .anyMatch(
-                name ->
-                    Likeness.of(
-                                one.values().getOrDefault(name, Value.NULL),
-                                other.values().getOrDefault(name, Value.NULL))
-                            .different()
-                        > 0);
+            .anyMatch(name ->
+                Likeness.of(
+                            one.values().getOrDefault(name, Value.NULL),
+                            other.values().getOrDefault(name, Value.NULL))
+                        .different()
+                    > 0);
   }
 
   private void matchBy(Function<Value, Optional<Value>> key) {
     Map<Value, Deque<Integer>> free = new HashMap<>();
     IntStream.range(0, before.size())
         .filter(i -> successors[i] == NONE)
-        .forEach(
-            i ->
-                key.apply(before.get(i))
-                    .ifPresent(it -> free.computeIfAbsent(it, any -> new ArrayDeque<>()).add(i)));
+        .forEach(i ->
+            key.apply(before.get(i))
+                .ifPresent(it -> free.computeIfAbsent(it, any -> new ArrayDeque<>()).add(i)));
     IntStream.range(0, after.size())
         .filter(j -> origins[j] == NONE)
-        .forEach(
-            j ->
-                key.apply(after.get(j)).map(free::get).map(Deque::poll).ifPresent(i -> pair(i, j)));
+        .forEach(j ->
+            key.apply(after.get(j)).map(free::get).map(Deque::poll).ifPresent(i -> pair(i, j)));
   }
 
   /** Matches consecutive elements without an origin, and returns the index after them. */

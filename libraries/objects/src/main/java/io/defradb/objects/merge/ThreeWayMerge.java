@@ -81,12 +81,11 @@ public final class ThreeWayMerge {
     SortedMap<String, Value> result = new TreeMap<>(Utf8Order.INSTANCE);
     result.putAll(loser);
     result.putAll(winner);
-    result.replaceAll(
-        (name, any) ->
-            of(
-                ancestor.getOrDefault(name, Value.NULL),
-                winner.getOrDefault(name, Value.NULL),
-                loser.getOrDefault(name, Value.NULL)));
+    result.replaceAll((name, any) ->
+        of(
+            ancestor.getOrDefault(name, Value.NULL),
+            winner.getOrDefault(name, Value.NULL),
+            loser.getOrDefault(name, Value.NULL)));
     ancestor.keySet().stream()
         .filter(name -> !winner.containsKey(name) || !loser.containsKey(name))
         .forEach(name -> result.remove(name, Value.NULL));
@@ -102,12 +101,11 @@ public final class ThreeWayMerge {
         && ancestor.size() == loser.size()
         && (Set.copyOf(ancestor).size() < ancestor.size()
             || ancestor.stream()
-                .allMatch(
-                    it ->
-                        it instanceof Value.Float64
-                            || it instanceof Value.Float32
-                            || it instanceof Value.Int
-                            || it instanceof Value.Bool));
+                .allMatch(it ->
+                    it instanceof Value.Float64
+                        || it instanceof Value.Float32
+                        || it instanceof Value.Int
+                        || it instanceof Value.Bool));
   }
 
   private Value ofLists(List<Value> ancestor, List<Value> winner, List<Value> loser) {
@@ -144,10 +142,9 @@ public final class ThreeWayMerge {
     result.addAll(lostAdditions.getOrDefault(previous, List.of()));
     hasDropped |=
         lost.order().stream()
-            .anyMatch(
-                i ->
-                    won.successor(i) == ElementMatch.NONE
-                        && !ancestor.get(i).equals(loser.get(lost.successor(i))));
+            .anyMatch(i ->
+                won.successor(i) == ElementMatch.NONE
+                    && !ancestor.get(i).equals(loser.get(lost.successor(i))));
     return new Value.Items(result);
   }
 

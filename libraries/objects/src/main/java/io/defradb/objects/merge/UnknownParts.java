@@ -243,52 +243,48 @@ public final class UnknownParts {
     SortedMap<String, Value> result = new TreeMap<>(Utf8Order.INSTANCE);
     changed.forEach(
         (name, value) -> result.put(name, seen.containsKey(name) ? value : arrive(value)));
-    seen.forEach(
-        (name, value) -> {
-          // An unchanged default stays absent, as does the fallback for an unknown key of a map.
-          if (!stored.containsKey(name)
-              && value.equals(changed.get(name))
-              && (value.isNull() || isKept.test(name))) {
-            result.remove(name);
-          }
-        });
+    seen.forEach((name, value) -> {
+      // An unchanged default stays absent, as does the fallback for an unknown key of a map.
+      if (!stored.containsKey(name)
+          && value.equals(changed.get(name))
+          && (value.isNull() || isKept.test(name))) {
+        result.remove(name);
+      }
+    });
     Set<String> renamed = new HashSet<>();
-    stored.forEach(
-        (name, value) -> {
-          String current =
-              seen.containsKey(name)
-                  ? name
-                  : renamedFrom
-                      .apply(name)
-                      .filter(
-                          it ->
-                              seen.containsKey(it) && changed.containsKey(it) && isKept.test(name))
-                      .findAny()
-                      .orElse(name);
-          Value known = seen.get(current);
-          Value next = changed.get(current);
-          if (known != null && next != null) {
-            result.put(name, apply(value, known, next));
-          } else if (known != null) {
-            leave(value, known);
-          } else if (next == null && isKept.test(name)) {
-            result.put(name, value);
-          }
-          if (!current.equals(name)) {
-            renamed.add(current);
-          }
-        });
+    stored.forEach((name, value) -> {
+      String current =
+          seen.containsKey(name)
+              ? name
+              : renamedFrom
+                  .apply(name)
+                  .filter(
+                      it -> seen.containsKey(it) && changed.containsKey(it) && isKept.test(name))
+                  .findAny()
+                  .orElse(name);
+      Value known = seen.get(current);
+      Value next = changed.get(current);
+      if (known != null && next != null) {
+        result.put(name, apply(value, known, next));
+      } else if (known != null) {
+        leave(value, known);
+      } else if (next == null && isKept.test(name)) {
+        result.put(name, value);
+      }
+      if (!current.equals(name)) {
+        renamed.add(current);
+      }
+    });
     result.keySet().removeAll(renamed);
     return new Value.Fields(result);
   }
 
   private boolean hasUnknownProperty(Value.Fields stored, Value.Fields seen) {
     return stored.values().entrySet().stream()
-        .anyMatch(
-            it ->
-                !it.getValue().isNull()
-                    && !seen.values().containsKey(it.getKey())
-                    && renamedFrom.apply(it.getKey()).noneMatch(seen.values()::containsKey));
+        .anyMatch(it ->
+            !it.getValue().isNull()
+                && !seen.values().containsKey(it.getKey())
+                && renamedFrom.apply(it.getKey()).noneMatch(seen.values()::containsKey));
   }
 
   private Value applyToList(List<Value> stored, List<Value> seen, List<Value> changed) {
@@ -363,11 +359,10 @@ public final class UnknownParts {
     for (int i : shifted) {
       unseen.stream()
           .max(Comparator.comparingInt(it -> Likeness.of(seen.get(i), it).same()))
-          .ifPresent(
-              source -> {
-                sources.set(i, source);
-                unseen.remove(source);
-              });
+          .ifPresent(source -> {
+            sources.set(i, source);
+            unseen.remove(source);
+          });
     }
     return sources;
   }
@@ -399,11 +394,10 @@ public final class UnknownParts {
     if (element instanceof Value.Fields object
         && ElementMatch.id(element).isEmpty()
         && added.stream()
-            .anyMatch(
-                it ->
-                    isPlaceTaken
-                        || object.values().size() == 1
-                        || Likeness.of(element, it).same() > 0)) {
+            .anyMatch(it ->
+                isPlaceTaken
+                    || object.values().size() == 1
+                    || Likeness.of(element, it).same() > 0)) {
       doubtful.add(element);
     }
   }

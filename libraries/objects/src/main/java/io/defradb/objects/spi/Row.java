@@ -14,9 +14,8 @@ public record Row(String docId, Map<String, Value> values) {
   /** Converts a JSON object of a response. Missing fields are null. */
   public static Row of(Map<?, ?> json, Map<String, FieldKind> fields) {
     Map<String, Value> values = new HashMap<>();
-    fields.forEach(
-        (name, kind) ->
-            values.put(name, ValueConverter.ROUNDING.field(name, kind.asStored(), json.get(name))));
+    fields.forEach((name, kind) ->
+        values.put(name, ValueConverter.ROUNDING.field(name, kind.asStored(), json.get(name))));
     return new Row(String.valueOf(json.get("_docID")), values);
   }
 
@@ -50,9 +49,8 @@ public record Row(String docId, Map<String, Value> values) {
   /** Returns the GraphQL filter that selects a key. */
   public static Map<String, ?> filterOf(Map<String, Value> key) {
     Map<String, Object> filter = new HashMap<>();
-    key.forEach(
-        (name, value) ->
-            filter.put(name, Collections.singletonMap("_eq", ValueConverter.input(value))));
+    key.forEach((name, value) ->
+        filter.put(name, Collections.singletonMap("_eq", ValueConverter.input(value))));
     return filter;
   }
 }

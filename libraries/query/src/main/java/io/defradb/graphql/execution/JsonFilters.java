@@ -80,11 +80,10 @@ public record JsonFilters(GraphqlParser graphqlParser) {
   private static Map<String, List<Value>> either(
       Map<String, List<Value>> first, Map<String, List<Value>> second) {
     first.keySet().retainAll(second.keySet());
-    first.replaceAll(
-        (name, values) ->
-            Stream.concat(values.stream(), second.getOrDefault(name, List.of()).stream())
-                .distinct()
-                .toList());
+    first.replaceAll((name, values) ->
+        Stream.concat(values.stream(), second.getOrDefault(name, List.of()).stream())
+            .distinct()
+            .toList());
     return first;
   }
 

@@ -100,16 +100,15 @@ final class MutationSelectionValidator {
     }
     filter
         .members()
-        .forEach(
-            (name, condition) -> {
-              if (name.equals("_alias") || ConditionParser.CONNECTIVES.contains(name)) {
-                named(condition, beside, isBelowAlias || name.equals("_alias"));
-              } else if (isBelowAlias || isNamingAlias(condition)) {
-                beside.stream()
-                    .filter(it -> it.responseName().equals(name) || it.name().equals(name))
-                    .forEach(it -> named(condition, it, beside, isBelowAlias));
-              }
-            });
+        .forEach((name, condition) -> {
+          if (name.equals("_alias") || ConditionParser.CONNECTIVES.contains(name)) {
+            named(condition, beside, isBelowAlias || name.equals("_alias"));
+          } else if (isBelowAlias || isNamingAlias(condition)) {
+            beside.stream()
+                .filter(it -> it.responseName().equals(name) || it.name().equals(name))
+                .forEach(it -> named(condition, it, beside, isBelowAlias));
+          }
+        });
   }
 
   private void named(

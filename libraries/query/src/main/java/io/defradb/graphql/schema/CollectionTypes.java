@@ -74,12 +74,11 @@ final class CollectionTypes {
       return "Int";
     }
     boolean takesTimes = function.equals("_min") || function.equals("_max");
-    return targets.anyMatch(
-            it ->
-                !it.identity().decimals().isEmpty()
-                    || (takesTimes
-                        && it.fields().stream()
-                            .anyMatch(field -> it.valueKind(field) == FieldKind.DATE_TIME)))
+    return targets.anyMatch(it ->
+        !it.identity().decimals().isEmpty()
+            || (takesTimes
+                && it.fields().stream()
+                    .anyMatch(field -> it.valueKind(field) == FieldKind.DATE_TIME)))
         ? "JSON"
         : "Float";
   }

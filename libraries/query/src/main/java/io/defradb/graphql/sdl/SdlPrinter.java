@@ -119,16 +119,15 @@ public final class SdlPrinter {
     }
     type.vectorEmbeddings().stream()
         .filter(it -> it.fieldName().equals(name))
-        .forEach(
-            it ->
-                sdl.append(
-                    directive(
-                        "embedding",
-                        "fields: " + quoted(it.fields()),
-                        argument("provider", it.provider()),
-                        argument("model", it.model()),
-                        argument("url", it.url()),
-                        argument("template", it.template()))));
+        .forEach(it ->
+            sdl.append(
+                directive(
+                    "embedding",
+                    "fields: " + quoted(it.fields()),
+                    argument("provider", it.provider()),
+                    argument("model", it.model()),
+                    argument("url", it.url()),
+                    argument("template", it.template()))));
     String reason = field.deprecation();
     if (reason != null) {
       sdl.append(
@@ -150,11 +149,10 @@ public final class SdlPrinter {
             && types.stream()
                 .filter(it -> it.name().equals(target))
                 .flatMap(it -> it.fields().stream())
-                .anyMatch(
-                    it ->
-                        !it.isPrimary()
-                            && name.equals(it.relationName())
-                            && it.kind().equals(new SchemaFieldKind.Named(host.name(), false)));
+                .anyMatch(it ->
+                    !it.isPrimary()
+                        && name.equals(it.relationName())
+                        && it.kind().equals(new SchemaFieldKind.Named(host.name(), false)));
     return (isOneToOne ? " @primary" : "")
         + (name.equals(RelationSides.defaultName(host.name(), target))
             ? ""
@@ -173,11 +171,10 @@ public final class SdlPrinter {
   private static String index(CollectionVersion type, IndexDescription index) {
     String includes =
         index.fields().stream()
-            .map(
-                it ->
-                    "{field: "
-                        + quoted(written(type, it.name()))
-                        + (it.isDescending() ? ", direction: DESC}" : "}"))
+            .map(it ->
+                "{field: "
+                    + quoted(written(type, it.name()))
+                    + (it.isDescending() ? ", direction: DESC}" : "}"))
             .collect(Collectors.joining(", ", "includes: [", "]"));
     return directive(
         "index",

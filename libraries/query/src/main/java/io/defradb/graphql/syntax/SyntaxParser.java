@@ -98,13 +98,12 @@ abstract class SyntaxParser {
     TypeRef type;
     if (is(Token.Kind.BRACKET_L)) {
       type =
-          nested(
-              () -> {
-                advance();
-                var list = new TypeRef.ListOf(type());
-                expect(Token.Kind.BRACKET_R);
-                return list;
-              });
+          nested(() -> {
+            advance();
+            var list = new TypeRef.ListOf(type());
+            expect(Token.Kind.BRACKET_R);
+            return list;
+          });
     } else {
       type = new TypeRef.Named(typeName());
     }

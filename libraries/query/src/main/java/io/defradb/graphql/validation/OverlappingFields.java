@@ -34,19 +34,17 @@ final class OverlappingFields {
   List<String> within(List<Node> nodes) {
     var messages = new ArrayList<String>();
     groups(nodes)
-        .forEach(
-            (responseName, fields) -> {
-              int compared = Math.min(fields.size(), COMPARED_MAX);
-              for (int one = 0; one < compared; one++) {
-                for (int other = one + 1; other < fields.size(); other++) {
-                  String reason = between(fields.get(one), fields.get(other), 0);
-                  if (reason != null) {
-                    messages.add(
-                        "Fields \"" + responseName + "\" conflict because " + reason + HINT);
-                  }
-                }
+        .forEach((responseName, fields) -> {
+          int compared = Math.min(fields.size(), COMPARED_MAX);
+          for (int one = 0; one < compared; one++) {
+            for (int other = one + 1; other < fields.size(); other++) {
+              String reason = between(fields.get(one), fields.get(other), 0);
+              if (reason != null) {
+                messages.add("Fields \"" + responseName + "\" conflict because " + reason + HINT);
               }
-            });
+            }
+          }
+        });
     return messages;
   }
 

@@ -26,11 +26,10 @@ public record ViewSources(Map<String, String> sourceByView) {
       if (!version.isEmbeddedOnly()) {
         version
             .query()
-            .ifPresent(
-                query ->
-                    sources.put(
-                        version.name(),
-                        StoredViewQueries.tree(query.queryJson()).path("Name").asText()));
+            .ifPresent(query ->
+                sources.put(
+                    version.name(),
+                    StoredViewQueries.tree(query.queryJson()).path("Name").asText()));
       }
     }
     return new ViewSources(sources);

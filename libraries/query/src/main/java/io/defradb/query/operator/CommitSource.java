@@ -88,10 +88,9 @@ final class CommitSource {
         commits
             .block(cid)
             .filter(it -> access.isVisible(it.delta()))
-            .orElseThrow(
-                () ->
-                    new DefraException(
-                        ErrorCode.BLOCK_NOT_FOUND, "missing cid\nipld: could not find " + cid));
+            .orElseThrow(() ->
+                new DefraException(
+                    ErrorCode.BLOCK_NOT_FOUND, "missing cid\nipld: could not find " + cid));
     String docId = CommitRow.docIdText(block.delta());
     if (scan.docId() != null && !scan.docId().equals(docId)) {
       throw new DefraException(ErrorCode.INVALID_REQUEST, "cid does not belong to document");

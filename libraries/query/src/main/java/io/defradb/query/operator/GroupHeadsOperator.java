@@ -196,11 +196,10 @@ final class GroupHeadsOperator implements Operator {
   private RowCondition withValuesOf(Collection<List<Value>> prefixes) {
     return new RowCondition.All(
         IntStream.range(0, plan.fields())
-            .mapToObj(
-                i ->
-                    RowCondition.oneOf(
-                        Expression.Field.of(order.collection(), order.fields().get(i)),
-                        prefixes.stream().map(it -> it.get(i)).distinct().toList()))
+            .mapToObj(i ->
+                RowCondition.oneOf(
+                    Expression.Field.of(order.collection(), order.fields().get(i)),
+                    prefixes.stream().map(it -> it.get(i)).distinct().toList()))
             .toList());
   }
 

@@ -168,10 +168,9 @@ final class ConditionPlanner {
     return beside
         .flatMap(it -> selectedRelated.of(collection, it, filter))
         .<RowCondition>map(it -> new RowCondition.HasSelectedRelated(it, condition, isMetByNone))
-        .orElseGet(
-            () ->
-                new RowCondition.HasRelated(
-                    relation, condition, context.rewrite(matching), isMetByNone));
+        .orElseGet(() ->
+            new RowCondition.HasRelated(
+                relation, condition, context.rewrite(matching), isMetByNone));
   }
 
   /** Returns a condition that some selected member of the group passes. */

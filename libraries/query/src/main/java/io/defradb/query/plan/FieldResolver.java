@@ -60,10 +60,9 @@ public final class FieldResolver {
           .find(collection, name)
           .filter(it -> !it.isMany() && !it.isEmbedded())
           .map(FieldResolver::key)
-          .orElseThrow(
-              () ->
-                  new DefraException(
-                      ErrorCode.INVALID_REQUEST, "invalid field value to groupBy", "Field", name));
+          .orElseThrow(() ->
+              new DefraException(
+                  ErrorCode.INVALID_REQUEST, "invalid field value to groupBy", "Field", name));
     }
     return of(collection, name);
   }

@@ -43,10 +43,9 @@ record FilterSplit(
   static boolean isNamingAlias(Filter filter) {
     return filter
         .leaves()
-        .anyMatch(
-            leaf ->
-                leaf instanceof Filter.OnAlias
-                    || (leaf instanceof Filter.OnRelation related
-                        && related.name().equals(Select.GROUP)));
+        .anyMatch(leaf ->
+            leaf instanceof Filter.OnAlias
+                || (leaf instanceof Filter.OnRelation related
+                    && related.name().equals(Select.GROUP)));
   }
 }

@@ -97,10 +97,9 @@ final class PlanContext {
   CollectionVersion collection(String name) {
     return catalog
         .activeByName(name)
-        .orElseThrow(
-            () ->
-                new DefraException(
-                    ErrorCode.COLLECTION_NOT_FOUND, "datastore: key not found", "Name", name));
+        .orElseThrow(() ->
+            new DefraException(
+                ErrorCode.COLLECTION_NOT_FOUND, "datastore: key not found", "Name", name));
   }
 
   /** Compiles a condition on a value, or on the JSON value at {@code path} inside it. */

@@ -36,10 +36,9 @@ public final class Relations {
    */
   Relation of(CollectionVersion from, String name) {
     return find(from, name)
-        .orElseThrow(
-            () ->
-                new DefraException(
-                    ErrorCode.FIELD_NOT_FOUND, "the given field does not exist", "Name", name));
+        .orElseThrow(() ->
+            new DefraException(
+                ErrorCode.FIELD_NOT_FOUND, "the given field does not exist", "Name", name));
   }
 
   /** Returns the relation, or empty if {@code name} is not a relation of {@code from}. */
@@ -73,16 +72,15 @@ public final class Relations {
     return RelationSides.otherSide(from, field, target)
         .map(other -> other.name() + KEY_SUFFIX)
         .filter(keyName -> target.indexOf(keyName) >= 0)
-        .map(
-            keyName ->
-                new Relation(
-                    field.name(),
-                    target,
-                    false,
-                    field.kind().isArray(),
-                    target.indexOf(keyName),
-                    indexOn(target, keyName),
-                    false));
+        .map(keyName ->
+            new Relation(
+                field.name(),
+                target,
+                false,
+                field.kind().isArray(),
+                target.indexOf(keyName),
+                indexOn(target, keyName),
+                false));
   }
 
   /** Returns an index that starts with the field and has one entry per document. */

@@ -91,11 +91,10 @@ public sealed interface RowCondition {
   static RowCondition startingWith(ValueRange range, List<Value> values) {
     return new All(
         IntStream.range(0, values.size())
-            .mapToObj(
-                i ->
-                    oneOf(
-                        Expression.Field.of(range.collection(), range.fields().get(i)),
-                        List.of(values.get(i))))
+            .mapToObj(i ->
+                oneOf(
+                    Expression.Field.of(range.collection(), range.fields().get(i)),
+                    List.of(values.get(i))))
             .toList());
   }
 

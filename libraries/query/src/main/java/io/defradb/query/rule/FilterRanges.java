@@ -128,7 +128,8 @@ final class FilterRanges {
       Map<Integer, Bound> bounds, int sign, Expression.Field field, Bound bound) {
     Bound known = bounds.get(field.index());
     if (known == null
-        || Integer.signum(ValueOrder.of(field.valueKind()).compare(bound.value(), known.value())) == sign) {
+        || Integer.signum(ValueOrder.of(field.valueKind()).compare(bound.value(), known.value()))
+            == sign) {
       bounds.put(field.index(), bound);
     }
   }
@@ -182,15 +183,9 @@ final class FilterRanges {
             ? Stream.of(bounds(Expression.Field.DOC_ID))
             : docIds.stream().map(it -> new Bounds(new Bound(it, true), new Bound(it, true)));
     return bounds
-        .map(
-            it ->
-                new ValueRange(
-                    scan.collection(),
-                    List.of(),
-                    List.of(),
-                    Bounds.NONE,
-                    it,
-                    scan.isDeletedShown()))
+        .map(it ->
+            new ValueRange(
+                scan.collection(), List.of(), List.of(), Bounds.NONE, it, scan.isDeletedShown()))
         .toList();
   }
 
@@ -204,10 +199,8 @@ final class FilterRanges {
       }
       prefixes =
           prefixes.stream()
-              .flatMap(
-                  prefix ->
-                      values.stream()
-                          .map(it -> Stream.concat(prefix.stream(), Stream.of(it)).toList()))
+              .flatMap(prefix ->
+                  values.stream().map(it -> Stream.concat(prefix.stream(), Stream.of(it)).toList()))
               .toList();
     }
     Bounds next = length < fields.size() ? bounds(fields.get(length)) : Bounds.NONE;

@@ -38,10 +38,9 @@ final class GroupPageRule {
         .filter(it -> it.fields().indexOf(key.index()) == it.equal().size())
         .filter(any -> !filter.listedFields().contains(key.index()))
         .max(Comparator.comparingInt((ValueRange it) -> it.equal().size()))
-        .<PlanNode>map(
-            it ->
-                new PlanNode.GroupPage(
-                    it, page.keys().get(0).isDescending(), page.range(), planner, fallback))
+        .<PlanNode>map(it ->
+            new PlanNode.GroupPage(
+                it, page.keys().get(0).isDescending(), page.range(), planner, fallback))
         .orElse(fallback);
   }
 

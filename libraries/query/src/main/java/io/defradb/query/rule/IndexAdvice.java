@@ -70,11 +70,10 @@ public final class IndexAdvice {
     List<Integer> fields = Stream.concat(equal.stream(), next.stream().limit(1)).toList();
     boolean exists =
         ValueRange.ordersOf(collection).stream()
-            .anyMatch(
-                order ->
-                    order.size() >= fields.size()
-                        && order.subList(0, equal.size()).containsAll(equal)
-                        && (next.isEmpty() || next.contains(order.get(equal.size()))));
+            .anyMatch(order ->
+                order.size() >= fields.size()
+                    && order.subList(0, equal.size()).containsAll(equal)
+                    && (next.isEmpty() || next.contains(order.get(equal.size()))));
     return exists || fields.isEmpty()
         ? Optional.empty()
         : Optional.of(

@@ -41,13 +41,11 @@ final class IndexOrderRule implements PlanRule {
     List<Integer> fields = parts.get(0).range().fields();
     List<Ranges> alternatives =
         IndexRangeRule.choice(scan, condition, FilterRanges.RANGES_MAX).options().stream()
-            .filter(
-                it ->
-                    it.all().allMatch(range -> range.isWholeKey() || range.onlyDocId() != null)
-                        || it.all()
-                            .anyMatch(
-                                range ->
-                                    !range.fields().isEmpty() && !range.fields().equals(fields)))
+            .filter(it ->
+                it.all().allMatch(range -> range.isWholeKey() || range.onlyDocId() != null)
+                    || it.all()
+                        .anyMatch(
+                            range -> !range.fields().isEmpty() && !range.fields().equals(fields)))
             .toList();
     return new PlanNode.OrderedRange(
         scan.collection(), parts, new Ranges.Choice(alternatives), sort);
@@ -68,11 +66,10 @@ final class IndexOrderRule implements PlanRule {
         List<List<PlanNode.OrderedPart>> branches =
             Conjunction.branches(any, others).stream()
                 .map(it -> ofBranch(scan, sort, it, FilterRanges.RANGES_MAX / any.parts().size()))
-                .takeWhile(
-                    it ->
-                        !it.isEmpty()
-                            && it.get(0).range().isRestricted()
-                            && (whole.isEmpty() || !it.get(0).range().equals(whole.get(0).range())))
+                .takeWhile(it ->
+                    !it.isEmpty()
+                        && it.get(0).range().isRestricted()
+                        && (whole.isEmpty() || !it.get(0).range().equals(whole.get(0).range())))
                 .toList();
         if (branches.size() == any.parts().size()
             && branches.stream().anyMatch(it -> !it.get(0).descending().isEmpty())) {
@@ -136,15 +133,14 @@ final class IndexOrderRule implements PlanRule {
     List<Boolean> descending = best.isEmpty() ? List.of() : directions.apply(best);
     // Long strings with the same beginning share a range, so each part tests its own values.
     return best.stream()
-        .map(
-            it ->
-                new PlanNode.OrderedPart(
-                    it,
-                    descending,
-                    best.size() == 1
-                        ? condition
-                        : new RowCondition.All(
-                            List.of(RowCondition.startingWith(it, it.equal()), condition))))
+        .map(it ->
+            new PlanNode.OrderedPart(
+                it,
+                descending,
+                best.size() == 1
+                    ? condition
+                    : new RowCondition.All(
+                        List.of(RowCondition.startingWith(it, it.equal()), condition))))
         .toList();
   }
 
@@ -153,10 +149,9 @@ final class IndexOrderRule implements PlanRule {
    */
   private static boolean hasSimilarity(RowCondition condition) {
     return Conjunction.parts(condition).stream()
-        .anyMatch(
-            part ->
-                part instanceof RowCondition.OnValue value
-                    && value.expression() instanceof Expression.DotProduct);
+        .anyMatch(part ->
+            part instanceof RowCondition.OnValue value
+                && value.expression() instanceof Expression.DotProduct);
   }
 
   /** Returns the keys that decide the order, without constant and repeated fields. */

@@ -27,9 +27,8 @@ final class MemberOrderRule {
         && !use.isOfInnerGroups()
         && use.members().range().isAll()
         && aggregate.targets().stream()
-            .allMatch(
-                it ->
-                    it instanceof AggregateTarget.Rows rows
-                        && (rows.value() == null || rows.value().valueKind() == FieldKind.INT));
+            .allMatch(it ->
+                it instanceof AggregateTarget.Rows rows
+                    && (rows.value() == null || rows.value().valueKind() == FieldKind.INT));
   }
 }

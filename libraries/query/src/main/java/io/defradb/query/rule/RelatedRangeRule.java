@@ -35,11 +35,10 @@ final class RelatedRangeRule {
             ? range
                 .ranges()
                 .all()
-                .anyMatch(
-                    it ->
-                        it.equal().size() != 1
-                            || it.fields().get(0) != relation.keyIndex()
-                            || (it.next().isBounded() && !it.next().equals(FilterRanges.SET)))
+                .anyMatch(it ->
+                    it.equal().size() != 1
+                        || it.fields().get(0) != relation.keyIndex()
+                        || (it.next().isBounded() && !it.next().equals(FilterRanges.SET)))
             : !(sample instanceof PlanNode.Scan)
                 && !(sample instanceof PlanNode.IndexLookup lookup && !lookup.index().isUnique());
     return isNarrower ? new PlanNode.RelatedRange(relation, planner, fallback) : fallback;

@@ -116,16 +116,15 @@ final class Joins {
   private static Select withNested(Select select, List<Filter> filters) {
     List<Selection> selections = new ArrayList<>(select.selections());
     related(new Filter.And(filters))
-        .forEach(
-            (name, below) -> {
-              for (int i = 0; i < selections.size(); i++) {
-                if (selections.get(i) instanceof Select there && there.name().equals(name)) {
-                  selections.set(i, withNested(there, below));
-                  return;
-                }
-              }
-              selections.add(withNested(Aggregates.select(name), below));
-            });
+        .forEach((name, below) -> {
+          for (int i = 0; i < selections.size(); i++) {
+            if (selections.get(i) instanceof Select there && there.name().equals(name)) {
+              selections.set(i, withNested(there, below));
+              return;
+            }
+          }
+          selections.add(withNested(Aggregates.select(name), below));
+        });
     return new Select(
         select.responseName(),
         select.name(),

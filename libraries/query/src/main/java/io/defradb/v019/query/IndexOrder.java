@@ -313,11 +313,10 @@ final class IndexOrder implements RowOrder {
     order.add(
         new PlanNode.SortKey(fieldResolver.of(relation.target(), FieldResolver.DOC_ID), false));
     return order.stream()
-        .map(
-            key ->
-                new PlanNode.SortKey(
-                    new Expression.FirstRelatedValue(relation, condition, order, key.expression()),
-                    key.isDescending()))
+        .map(key ->
+            new PlanNode.SortKey(
+                new Expression.FirstRelatedValue(relation, condition, order, key.expression()),
+                key.isDescending()))
         .toList();
   }
 
@@ -358,15 +357,10 @@ final class IndexOrder implements RowOrder {
    */
   private Optional<IndexDescription> scalarIndex(CollectionVersion collection, String fieldName) {
     return index(collection, fieldName)
-        .filter(
-            index ->
-                index.fields().stream()
-                    .allMatch(
-                        it ->
-                            fieldResolver
-                                .find(collection, it.name())
-                                .filter(this::isScalar)
-                                .isPresent()));
+        .filter(index ->
+            index.fields().stream()
+                .allMatch(it ->
+                    fieldResolver.find(collection, it.name()).filter(this::isScalar).isPresent()));
   }
 
   /** Returns the first index that starts with the field. */

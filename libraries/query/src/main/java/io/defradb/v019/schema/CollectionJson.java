@@ -91,13 +91,12 @@ public final class CollectionJson {
               .put("ResourceName", policy.resourceName());
       policy
           .fields()
-          .forEach(
-              (name, field) ->
-                  link.withArrayProperty("Fields")
-                      .addObject()
-                      .put("Name", name)
-                      .put("Read", field.read())
-                      .put("Update", field.update()));
+          .forEach((name, field) ->
+              link.withArrayProperty("Fields")
+                  .addObject()
+                  .put("Name", name)
+                  .put("Read", field.read())
+                  .put("Update", field.update()));
     }
     tree.put("IsActive", description.isActive());
     tree.put("IsMaterialized", description.isMaterialized());
@@ -116,12 +115,11 @@ public final class CollectionJson {
         .identity()
         .logicalTypes()
         .byField()
-        .forEach(
-            (name, type) ->
-                tree.withArrayProperty("LogicalTypes")
-                    .addObject()
-                    .put("Name", name)
-                    .put("Type", type.toString()));
+        .forEach((name, type) ->
+            tree.withArrayProperty("LogicalTypes")
+                .addObject()
+                .put("Name", name)
+                .put("Type", type.toString()));
     return tree;
   }
 

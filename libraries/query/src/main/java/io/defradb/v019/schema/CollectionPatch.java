@@ -39,10 +39,9 @@ public final class CollectionPatch {
     ObjectNode document = JsonNodeFactory.instance.objectNode();
     all.stream()
         .sorted(Comparator.comparing(CollectionVersion::versionId))
-        .forEach(
-            version ->
-                document.set(
-                    version.versionId(), CollectionJson.tree(CollectionDescription.of(version))));
+        .forEach(version ->
+            document.set(
+                version.versionId(), CollectionJson.tree(CollectionDescription.of(version))));
     // Read both sides from JSON, so that they differ only where the patch changed something.
     Map<String, CollectionDescription> before = read(document);
     JsonNode patched = patch.apply(document);

@@ -16,14 +16,13 @@ final class FieldNames {
   private final Map<String, Map<String, Integer>> indexes = new HashMap<>();
 
   FieldNames(Map<String, Schema> schemas) {
-    schemas.forEach(
-        (name, schema) -> {
-          Map<String, Integer> byName = new HashMap<>();
-          for (SchemaField field : schema.fields()) {
-            byName.put(field.name(), byName.size());
-          }
-          indexes.put(name, byName);
-        });
+    schemas.forEach((name, schema) -> {
+      Map<String, Integer> byName = new HashMap<>();
+      for (SchemaField field : schema.fields()) {
+        byName.put(field.name(), byName.size());
+      }
+      indexes.put(name, byName);
+    });
   }
 
   /** Replaces the names. Only operations with a value can use them. */

@@ -71,9 +71,8 @@ public final class SchemaJson {
     List<String> faults =
         schema.list("Fields", field -> field).stream()
             .filter(field -> CrdtType.byNumber(field.integer("Typ")).isEmpty())
-            .map(
-                field ->
-                    "CRDT type not supported. Name: " + field.text("Name") + ", CRDTType: unknown")
+            .map(field ->
+                "CRDT type not supported. Name: " + field.text("Name") + ", CRDTType: unknown")
             .toList();
     if (!faults.isEmpty()) {
       throw new DefraException(ErrorCode.INVALID_SCHEMA, String.join("\n", faults));

@@ -21,11 +21,10 @@ final class TreeText {
     var members = new TreeMap<String, JsonNode>();
     tree.properties().forEach(member -> members.put(member.getKey(), member.getValue()));
     var json = new JsonWriter().beginObject();
-    members.forEach(
-        (name, value) -> {
-          json.name(name);
-          write(json, value);
-        });
+    members.forEach((name, value) -> {
+      json.name(name);
+      write(json, value);
+    });
     return new String(json.endObject().toBytes(), StandardCharsets.UTF_8);
   }
 

@@ -44,12 +44,11 @@ final class ViewQueryJson {
     ObjectNode whole = (ObjectNode) complete(selection);
     selection
         .fieldNames()
-        .forEachRemaining(
-            name -> {
-              if (!MEMBERS.contains(name)) {
-                whole.remove(name);
-              }
-            });
+        .forEachRemaining(name -> {
+          if (!MEMBERS.contains(name)) {
+            whole.remove(name);
+          }
+        });
     return whole;
   }
 
@@ -69,12 +68,11 @@ final class ViewQueryJson {
     }
     object
         .properties()
-        .forEach(
-            member -> {
-              if (!tree.has(member.getKey())) {
-                tree.set(member.getKey(), member.getValue());
-              }
-            });
+        .forEach(member -> {
+          if (!tree.has(member.getKey())) {
+            tree.set(member.getKey(), member.getValue());
+          }
+        });
     return tree;
   }
 

@@ -56,9 +56,8 @@ class BeginDuringCommitTest {
         () -> {
           beginner.start();
           Awaitility.await()
-              .until(
-                  () ->
-                      isCatalogRight.get() != null || beginner.getState() == Thread.State.WAITING);
+              .until(() ->
+                  isCatalogRight.get() != null || beginner.getState() == Thread.State.WAITING);
         };
 
     try (Transaction transaction = database.begin(false)) {

@@ -118,14 +118,13 @@ class DatabaseKillTest {
 
   private static void requireAll(Map<DocId, Acknowledged> acknowledged, Database database) {
     try (Transaction transaction = database.begin(true)) {
-      acknowledged.forEach(
-          (docId, last) -> {
-            CollectionVersion version =
-                transaction.catalog().activeByName(last.collection).orElseThrow();
-            assertThat(transaction.commits().tip(version, docId).orElseThrow().height())
-                .as("commits of %s", docId)
-                .isGreaterThanOrEqualTo(last.height);
-          });
+      acknowledged.forEach((docId, last) -> {
+        CollectionVersion version =
+            transaction.catalog().activeByName(last.collection).orElseThrow();
+        assertThat(transaction.commits().tip(version, docId).orElseThrow().height())
+            .as("commits of %s", docId)
+            .isGreaterThanOrEqualTo(last.height);
+      });
     }
   }
 

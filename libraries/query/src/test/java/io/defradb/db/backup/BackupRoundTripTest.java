@@ -124,12 +124,9 @@ class BackupRoundTripTest {
     Map<String, String> names = new HashMap<>();
     at.state()
         .values()
-        .forEach(
-            all ->
-                all.forEach(
-                    document ->
-                        names.put(
-                            document.path("_docID").asText(), document.path("name").asText())));
+        .forEach(all ->
+            all.forEach(document ->
+                names.put(document.path("_docID").asText(), document.path("name").asText())));
     return at.state().values().stream()
         .flatMap(all -> all.stream().map(document -> described(document, names)))
         .sorted()
@@ -140,13 +137,12 @@ class BackupRoundTripTest {
     var members = new TreeMap<String, String>();
     document
         .properties()
-        .forEach(
-            member -> {
-              String text = member.getValue().asText();
-              if (!member.getKey().equals("_docID") && !member.getValue().isNull()) {
-                members.put(member.getKey(), names.getOrDefault(text, text));
-              }
-            });
+        .forEach(member -> {
+          String text = member.getValue().asText();
+          if (!member.getKey().equals("_docID") && !member.getValue().isNull()) {
+            members.put(member.getKey(), names.getOrDefault(text, text));
+          }
+        });
     return members.toString();
   }
 
@@ -251,24 +247,22 @@ class BackupRoundTripTest {
     Map<String, Integer> reached = new HashMap<>();
     for (int step = 0; step <= steps; step++) {
       Map<String, Integer> next = new HashMap<>();
-      documents.forEach(
-          (docId, document) -> {
-            var members = new TreeMap<String, Object>();
-            document
-                .properties()
-                .forEach(
-                    member -> {
-                      String text = member.getValue().asText();
-                      if (text.equals(docId)) {
-                        members.put(member.getKey(), "itself");
-                      } else if (documents.containsKey(text)) {
-                        members.put(member.getKey(), reached.getOrDefault(text, 0));
-                      } else if (!member.getValue().isNull()) {
-                        members.put(member.getKey(), text);
-                      }
-                    });
-            next.put(docId, members.toString().hashCode());
-          });
+      documents.forEach((docId, document) -> {
+        var members = new TreeMap<String, Object>();
+        document
+            .properties()
+            .forEach(member -> {
+              String text = member.getValue().asText();
+              if (text.equals(docId)) {
+                members.put(member.getKey(), "itself");
+              } else if (documents.containsKey(text)) {
+                members.put(member.getKey(), reached.getOrDefault(text, 0));
+              } else if (!member.getValue().isNull()) {
+                members.put(member.getKey(), text);
+              }
+            });
+        next.put(docId, members.toString().hashCode());
+      });
       reached.putAll(next);
     }
     return reached.values().stream().sorted().toList();
@@ -359,11 +353,10 @@ class BackupRoundTripTest {
         .get("User")
         .forEach(user -> counts.merge(user.path("home_id").asText(), 1, Integer::sum));
     return at.state().get("User").stream()
-        .map(
-            user -> {
-              String home = user.path("home_id").asText();
-              return user.path("name").asText() + names.get(home) + counts.get(home);
-            })
+        .map(user -> {
+          String home = user.path("home_id").asText();
+          return user.path("name").asText() + names.get(home) + counts.get(home);
+        })
         .sorted()
         .toList();
   }

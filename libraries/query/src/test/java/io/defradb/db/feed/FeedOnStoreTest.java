@@ -196,12 +196,11 @@ class FeedOnStoreTest {
     for (int w = 0; w < writers.length; w++) {
       int writer = w;
       writers[w] =
-          CompletableFuture.runAsync(
-              () -> {
-                for (int i = 0; i < 50; i++) {
-                  node.create("User", user("w" + writer + "i" + i, i));
-                }
-              });
+          CompletableFuture.runAsync(() -> {
+            for (int i = 0; i < 50; i++) {
+              node.create("User", user("w" + writer + "i" + i, i));
+            }
+          });
     }
     CompletableFuture.allOf(writers).join();
     assertThat(read(0)).hasSize(200);

@@ -183,13 +183,12 @@ class IngestTest {
         .containsExactly(Status.CREATED, Status.UPDATED, Status.UNCHANGED, Status.UNCHANGED);
     assertThat(node.documents("User"))
         .singleElement()
-        .satisfies(
-            user ->
-                assertThat(user)
-                    .containsEntry("id", "u1")
-                    .containsEntry("name", "Bob")
-                    .containsEntry("age", 32L)
-                    .containsEntry("status", "new"));
+        .satisfies(user ->
+            assertThat(user)
+                .containsEntry("id", "u1")
+                .containsEntry("name", "Bob")
+                .containsEntry("age", 32L)
+                .containsEntry("status", "new"));
   }
 
   @Test
@@ -298,11 +297,10 @@ class IngestTest {
             EncryptionChoice.NONE));
     assertThat(node.documents("Item"))
         .singleElement()
-        .satisfies(
-            item ->
-                assertThat(item)
-                    .containsEntry(
-                        "owner_id", derived(node, "Shop", Map.of("id", new Value.Text("s1")))));
+        .satisfies(item ->
+            assertThat(item)
+                .containsEntry(
+                    "owner_id", derived(node, "Shop", Map.of("id", new Value.Text("s1")))));
   }
 
   @Test
@@ -316,13 +314,12 @@ class IngestTest {
     assertThat(docId.text()).isEqualTo(derived(node, "User", Map.of("id", new Value.Text("u1"))));
     assertThat(node.documents("User"))
         .singleElement()
-        .satisfies(
-            u ->
-                assertThat(u)
-                    .containsEntry("name", "Bob")
-                    .containsEntry("age", 5L)
-                    .containsEntry("visits", 3L)
-                    .containsEntry("status", "new"));
+        .satisfies(u ->
+            assertThat(u)
+                .containsEntry("name", "Bob")
+                .containsEntry("age", 5L)
+                .containsEntry("visits", 3L)
+                .containsEntry("status", "new"));
     assertThat(clearBlocks(docId)).isEmpty();
   }
 
@@ -685,12 +682,10 @@ class IngestTest {
     assertThatThrownBy(() -> apply(upsert(2, "u1", "{}"), upsert(1, "u2", "{}")))
         .isInstanceOfSatisfying(
             DefraException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT));
-    assertThatThrownBy(
-            () ->
-                ingest.apply(
-                    new IngestBatch(
-                        ORDERS, false, List.of(upsert(2, "u1", "{}")), OptionalLong.of(1)),
-                    Principal.ANONYMOUS))
+    assertThatThrownBy(() ->
+            ingest.apply(
+                new IngestBatch(ORDERS, false, List.of(upsert(2, "u1", "{}")), OptionalLong.of(1)),
+                Principal.ANONYMOUS))
         .isInstanceOf(DefraException.class);
   }
 

@@ -94,11 +94,10 @@ class ForeignCommitsTest {
     assertThat(orders).hasSize(2);
     assertThat(replica.state().get("User"))
         .hasSize(16)
-        .allSatisfy(
-            document -> {
-              assertThat(document.get("name").asText()).isEqualTo("b");
-              assertThat(document.get("sum").asDouble()).isEqualTo(0.5);
-            });
+        .allSatisfy(document -> {
+          assertThat(document.get("name").asText()).isEqualTo("b");
+          assertThat(document.get("sum").asDouble()).isEqualTo(0.5);
+        });
   }
 
   @ParameterizedTest

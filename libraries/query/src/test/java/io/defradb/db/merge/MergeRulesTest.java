@@ -416,16 +416,15 @@ class MergeRulesTest {
       reported.get(reason).add(tip);
     }
     assertThat(queue.pending().count()).isEqualTo(10);
-    reported.forEach(
-        (reason, cids) -> {
-          List<PendingCommit> read = new ArrayList<>();
-          List<PendingCommit> next = queue.pending().list(reason, null, 2);
-          while (!next.isEmpty()) {
-            read.addAll(next);
-            next = queue.pending().list(reason, next.get(next.size() - 1), 2);
-          }
-          assertThat(read).extracting(PendingCommit::cid).containsExactlyInAnyOrderElementsOf(cids);
-        });
+    reported.forEach((reason, cids) -> {
+      List<PendingCommit> read = new ArrayList<>();
+      List<PendingCommit> next = queue.pending().list(reason, null, 2);
+      while (!next.isEmpty()) {
+        read.addAll(next);
+        next = queue.pending().list(reason, next.get(next.size() - 1), 2);
+      }
+      assertThat(read).extracting(PendingCommit::cid).containsExactlyInAnyOrderElementsOf(cids);
+    });
   }
 
   /** A commit that waits for a key was acknowledged, so no peer would send it again. */

@@ -241,25 +241,21 @@ class MergeSimulationTest {
             replicas
                 .get(from)
                 .tips()
-                .forEach(
-                    (tip, collection) ->
-                        submit(
-                            new Message(
-                                receiver,
-                                request(
-                                    sender, collection, tip, replicas.get(sender).below(tip)))));
+                .forEach((tip, collection) ->
+                    submit(
+                        new Message(
+                            receiver,
+                            request(sender, collection, tip, replicas.get(sender).below(tip)))));
           }
         }
       }
       assertThat(made).isPositive();
-      queues.forEach(
-          queue ->
-              queue
-                  .pending()
-                  .all()
-                  .forEach(
-                      pendingCommit ->
-                          submit(new Message(queues.indexOf(queue), again(pendingCommit)))));
+      queues.forEach(queue ->
+          queue
+              .pending()
+              .all()
+              .forEach(pendingCommit ->
+                  submit(new Message(queues.indexOf(queue), again(pendingCommit)))));
       queues.forEach(queue -> assertThat(queue.pending().all()).isEmpty());
     }
 
@@ -277,14 +273,13 @@ class MergeSimulationTest {
       replica
           .state()
           .get("User")
-          .forEach(
-              document -> {
-                Long sum = points.get(new DocId(document.get("_docID").asText()));
-                if (sum != null) {
-                  assertThat(document.get("points").asLong()).isEqualTo(sum);
-                  assertThat(document.get("weight").asDouble()).isEqualTo(sum / 4.0);
-                }
-              });
+          .forEach(document -> {
+            Long sum = points.get(new DocId(document.get("_docID").asText()));
+            if (sum != null) {
+              assertThat(document.get("points").asLong()).isEqualTo(sum);
+              assertThat(document.get("weight").asDouble()).isEqualTo(sum / 4.0);
+            }
+          });
     }
   }
 }

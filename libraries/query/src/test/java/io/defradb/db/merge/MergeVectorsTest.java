@@ -119,18 +119,15 @@ class MergeVectorsTest {
     Map<String, Set<JsonNode>> state = new TreeMap<>();
     expected
         .properties()
-        .forEach(
-            collection -> {
-              Set<JsonNode> documents = new HashSet<>();
-              collection
-                  .getValue()
-                  .forEach(
-                      document ->
-                          documents.add(
-                              Replica.parsed(
-                                  document.toString().getBytes(StandardCharsets.UTF_8))));
-              state.put(collection.getKey(), documents);
-            });
+        .forEach(collection -> {
+          Set<JsonNode> documents = new HashSet<>();
+          collection
+              .getValue()
+              .forEach(document ->
+                  documents.add(
+                      Replica.parsed(document.toString().getBytes(StandardCharsets.UTF_8))));
+          state.put(collection.getKey(), documents);
+        });
     return state;
   }
 

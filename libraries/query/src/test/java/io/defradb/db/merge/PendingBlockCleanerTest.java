@@ -70,11 +70,10 @@ class PendingBlockCleanerTest {
       throws Exception {
     MergeRequest last = begin(new EncryptionChoice(true, Set.of()));
     var outcome = new CompletableFuture<MergeOutcome>();
-    meanwhile.set(
-        () -> {
-          new Thread(() -> outcome.complete(queue.submit(last).join())).start();
-          outcome.copy().completeOnTimeout(null, 300, TimeUnit.MILLISECONDS).join();
-        });
+    meanwhile.set(() -> {
+      new Thread(() -> outcome.complete(queue.submit(last).join())).start();
+      outcome.copy().completeOnTimeout(null, 300, TimeUnit.MILLISECONDS).join();
+    });
     assertThat(queue.pending().expire(0)).isEqualTo(1);
 
     boolean isAcknowledged = outcome.get(1, TimeUnit.MINUTES) instanceof MergeOutcome.MissingKeys;
@@ -86,13 +85,12 @@ class PendingBlockCleanerTest {
   void givenACommitThatIsBeingForgotten_whenMoreIsKeptForIt_thenItIsWantedAgain() throws Exception {
     MergeRequest more = begin(EncryptionChoice.NONE);
     var keeper = new Thread(() -> queue.pending().keep(more));
-    meanwhile.set(
-        () -> {
-          keeper.start();
-          while (keeper.isAlive() && keeper.getState() != Thread.State.WAITING) {
-            Thread.onSpinWait();
-          }
-        });
+    meanwhile.set(() -> {
+      keeper.start();
+      while (keeper.isAlive() && keeper.getState() != Thread.State.WAITING) {
+        Thread.onSpinWait();
+      }
+    });
     assertThat(queue.pending().expire(0)).isEqualTo(1);
     keeper.join();
 

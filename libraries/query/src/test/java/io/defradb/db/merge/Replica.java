@@ -346,12 +346,11 @@ public final class Replica {
       CommitReader commits = transaction.commits();
       commits
           .allHeads()
-          .forEachRemaining(
-              document -> {
-                List<Cid> all = new ArrayList<>(document.composite());
-                document.fields().forEach(field -> all.addAll(field.heads()));
-                all.forEach(cid -> heads.add(describe(cid, commits.block(cid).orElseThrow())));
-              });
+          .forEachRemaining(document -> {
+            List<Cid> all = new ArrayList<>(document.composite());
+            document.fields().forEach(field -> all.addAll(field.heads()));
+            all.forEach(cid -> heads.add(describe(cid, commits.block(cid).orElseThrow())));
+          });
       for (CollectionVersion version : transaction.catalog().active()) {
         commits
             .collectionHeads(version)

@@ -24,14 +24,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 class SyncVectorsTest {
   static Stream<JsonNode> synced() {
     return Vectors.cases("blocks").stream()
-        .filter(
-            golden -> {
-              boolean isSynced = false;
-              for (JsonNode step : golden.get("steps")) {
-                isSynced |= step.get("op").asText().equals("sync");
-              }
-              return isSynced;
-            });
+        .filter(golden -> {
+          boolean isSynced = false;
+          for (JsonNode step : golden.get("steps")) {
+            isSynced |= step.get("op").asText().equals("sync");
+          }
+          return isSynced;
+        });
   }
 
   @ParameterizedTest
@@ -56,15 +55,13 @@ class SyncVectorsTest {
         }
       }
     }
-    replicas.forEach(
-        (name, replica) -> {
-          assertThat(replica.heads())
-              .as("heads of %s", name)
-              .isEqualTo(MergeVectorsTest.heads(golden.get("heads").get(name)));
-          assertThat(replica.state())
-              .isEqualTo(MergeVectorsTest.state(golden.get("state").get(name)));
-          StoreAudit.run(replica.store(), replica.database());
-        });
+    replicas.forEach((name, replica) -> {
+      assertThat(replica.heads())
+          .as("heads of %s", name)
+          .isEqualTo(MergeVectorsTest.heads(golden.get("heads").get(name)));
+      assertThat(replica.state()).isEqualTo(MergeVectorsTest.state(golden.get("state").get(name)));
+      StoreAudit.run(replica.store(), replica.database());
+    });
   }
 
   private static void sync(Replica from, Replica to) {

@@ -154,13 +154,11 @@ class LargeTransactionTest {
 
   private List<DocId> createUsers() {
     List<DocId> docIds = new ArrayList<>();
-    change(
-        (transaction, writer) -> {
-          for (int i = 0; i < DOCUMENTS; i++) {
-            docIds.add(
-                writer.create(collection(transaction, "User"), user(i), EncryptionChoice.NONE));
-          }
-        });
+    change((transaction, writer) -> {
+      for (int i = 0; i < DOCUMENTS; i++) {
+        docIds.add(writer.create(collection(transaction, "User"), user(i), EncryptionChoice.NONE));
+      }
+    });
     return docIds;
   }
 
@@ -192,18 +190,16 @@ class LargeTransactionTest {
     String text = IntStream.range(0, 50).mapToObj(i -> "n" + i).collect(Collectors.joining(" "));
     String query = "User { " + text.replaceAll("(n\\d+)", "$1: name") + " }";
     String sdl = "type Row { " + text.replaceAll("(n\\d+)", "$1: String") + " }";
-    change(
-        (transaction, writer) ->
-            editor.addView(transaction, sdl, catalog -> views.source(query, null, catalog)));
+    change((transaction, writer) ->
+        editor.addView(transaction, sdl, catalog -> views.source(query, null, catalog)));
 
     change((transaction, writer) -> runner.refresh(collection(transaction, "Row"), transaction));
     assertThat(rows(runner)).isEqualTo(DOCUMENTS);
 
-    change(
-        (transaction, writer) ->
-            docIds
-                .subList(1, DOCUMENTS)
-                .forEach(id -> writer.delete(collection(transaction, "User"), id)));
+    change((transaction, writer) ->
+        docIds
+            .subList(1, DOCUMENTS)
+            .forEach(id -> writer.delete(collection(transaction, "User"), id)));
     change((transaction, writer) -> runner.refresh(collection(transaction, "Row"), transaction));
     assertThat(rows(runner)).isEqualTo(1);
   }
@@ -246,12 +242,11 @@ class LargeTransactionTest {
   @Test
   void givenBlocksOfALargeTransaction_thenItReadsThemBeforeTheCommitAndOthersAfterIt() {
     List<DocId> docIds = createUsers();
-    change(
-        (transaction, writer) -> {
-          CollectionVersion users = collection(transaction, "User");
-          docIds.forEach(docId -> writer.update(users, docId, Map.of("age", Value.NULL)));
-          docIds.forEach(docId -> assertThat(height(transaction, docId)).isEqualTo(2));
-        });
+    change((transaction, writer) -> {
+      CollectionVersion users = collection(transaction, "User");
+      docIds.forEach(docId -> writer.update(users, docId, Map.of("age", Value.NULL)));
+      docIds.forEach(docId -> assertThat(height(transaction, docId)).isEqualTo(2));
+    });
     try (Transaction transaction = database.begin(true)) {
       docIds.forEach(docId -> assertThat(height(transaction, docId)).isEqualTo(2));
     }
@@ -266,16 +261,14 @@ class LargeTransactionTest {
   @Test
   void givenEncryptedDocuments_whenCreatedAndChangedInOneLargeTransaction_thenAllCanBeRead() {
     var encryption = new EncryptionChoice(true, Set.of());
-    change(
-        (transaction, writer) -> {
-          CollectionVersion users = collection(transaction, "User");
-          List<DocId> docIds = new ArrayList<>();
-          for (int i = 0; i < DOCUMENTS; i++) {
-            docIds.add(writer.create(users, user(i), encryption));
-          }
-          docIds.forEach(
-              docId -> writer.update(users, docId, Map.of("name", new Value.Text("new"))));
-        });
+    change((transaction, writer) -> {
+      CollectionVersion users = collection(transaction, "User");
+      List<DocId> docIds = new ArrayList<>();
+      for (int i = 0; i < DOCUMENTS; i++) {
+        docIds.add(writer.create(users, user(i), encryption));
+      }
+      docIds.forEach(docId -> writer.update(users, docId, Map.of("name", new Value.Text("new"))));
+    });
     try (Transaction transaction = database.begin(true)) {
       assertThat(names(transaction)).hasSize(DOCUMENTS).containsOnly("new");
       try (LogReader.Entries entries = transaction.log().after(0)) {
@@ -301,17 +294,15 @@ class LargeTransactionTest {
 
   /** Removes the collection with its documents, and adds both again in the same transaction. */
   private void replaceUsers(String name, int count) {
-    change(
-        (transaction, writer) -> {
-          var editor = new CollectionEditor();
-          editor.remove(transaction, Principal.ANONYMOUS, List.of("User"), true);
-          editor.add(
-              transaction, "type User { name: String @index age: Int @index(unique: true) }");
-          for (int i = 0; i < count; i++) {
-            Map<String, Value> user = Map.of("name", new Value.Text(name), "age", new Value.Int(i));
-            writer.create(collection(transaction, "User"), user, EncryptionChoice.NONE);
-          }
-        });
+    change((transaction, writer) -> {
+      var editor = new CollectionEditor();
+      editor.remove(transaction, Principal.ANONYMOUS, List.of("User"), true);
+      editor.add(transaction, "type User { name: String @index age: Int @index(unique: true) }");
+      for (int i = 0; i < count; i++) {
+        Map<String, Value> user = Map.of("name", new Value.Text(name), "age", new Value.Int(i));
+        writer.create(collection(transaction, "User"), user, EncryptionChoice.NONE);
+      }
+    });
   }
 
   @Test
@@ -348,10 +339,8 @@ class LargeTransactionTest {
     List<DocId> docIds = new ArrayList<>();
     for (int i = 0; i < 2; i++) {
       Map<String, Value> user = user(i);
-      change(
-          (transaction, writer) ->
-              docIds.add(
-                  writer.create(collection(transaction, "User"), user, EncryptionChoice.NONE)));
+      change((transaction, writer) ->
+          docIds.add(writer.create(collection(transaction, "User"), user, EncryptionChoice.NONE)));
     }
     try (Transaction reader = database.begin(true)) {
       database.flush();
@@ -363,33 +352,30 @@ class LargeTransactionTest {
 
   @Test
   void givenABranchableCollection_whenManyDocumentsAreCreated_thenItsChainHasThemAll() {
-    change(
-        (transaction, writer) -> {
-          for (int i = 0; i < DOCUMENTS; i++) {
-            writer.create(
-                collection(transaction, "Event"),
-                Map.of("text", new Value.Text("event " + i)),
-                EncryptionChoice.NONE);
-          }
-        });
+    change((transaction, writer) -> {
+      for (int i = 0; i < DOCUMENTS; i++) {
+        writer.create(
+            collection(transaction, "Event"),
+            Map.of("text", new Value.Text("event " + i)),
+            EncryptionChoice.NONE);
+      }
+    });
     assertThat(newestSeq()).isEqualTo(2L * DOCUMENTS + 2); // two collections come first
   }
 
   @Test
   void givenAUniqueIndex_whenAnEarlierChangeLeftMemory_thenItsValueIsStillTaken() {
-    assertThatThrownBy(
-            () ->
-                change(
-                    (transaction, writer) -> {
-                      CollectionVersion users = collection(transaction, "User");
-                      for (int i = 0; i < DOCUMENTS; i++) {
-                        writer.create(users, user(i), EncryptionChoice.NONE);
-                      }
-                      writer.create(
-                          users,
-                          Map.of("name", new Value.Text("x"), "age", new Value.Int(0)),
-                          EncryptionChoice.NONE);
-                    }))
+    assertThatThrownBy(() ->
+            change((transaction, writer) -> {
+              CollectionVersion users = collection(transaction, "User");
+              for (int i = 0; i < DOCUMENTS; i++) {
+                writer.create(users, user(i), EncryptionChoice.NONE);
+              }
+              writer.create(
+                  users,
+                  Map.of("name", new Value.Text("x"), "age", new Value.Int(0)),
+                  EncryptionChoice.NONE);
+            }))
         .hasMessageContaining("violates unique index");
     try (Transaction transaction = database.begin(true)) {
       assertThat(names(transaction)).isEmpty();
@@ -400,27 +386,24 @@ class LargeTransactionTest {
   void givenManyDocuments_whenAnIndexIsBuiltAndDropped_thenBothAreOneTransactionEach() {
     createUsers();
     var index = new IndexDescription("ages", 3, List.of(new IndexedField("age", false)), false);
-    change(
-        (transaction, writer) ->
-            transaction.catalog().createIndex(collection(transaction, "User"), index));
+    change((transaction, writer) ->
+        transaction.catalog().createIndex(collection(transaction, "User"), index));
     StoreAudit.run(store, database);
-    change(
-        (transaction, writer) ->
-            transaction.catalog().dropIndex(collection(transaction, "User"), "ages"));
+    change((transaction, writer) ->
+        transaction.catalog().dropIndex(collection(transaction, "User"), "ages"));
   }
 
   @Test
   void givenAFullDisk_whenTheDropOfAnIndexFails_thenWhatIsCommittedFitsTogether() {
     createUsers();
     createEvents();
-    change(
-        (transaction, writer) -> {
-          CollectionVersion users = collection(transaction, "User");
-          String index = users.indexes().get(0).name();
-          beforeScratchWrite = this::failOnce;
-          assertThatThrownBy(() -> transaction.catalog().dropIndex(users, index))
-              .hasMessageContaining("disk full");
-        });
+    change((transaction, writer) -> {
+      CollectionVersion users = collection(transaction, "User");
+      String index = users.indexes().get(0).name();
+      beforeScratchWrite = this::failOnce;
+      assertThatThrownBy(() -> transaction.catalog().dropIndex(users, index))
+          .hasMessageContaining("disk full");
+    });
     StoreAudit.run(store, database);
   }
 
@@ -433,17 +416,13 @@ class LargeTransactionTest {
   void givenAConflict_whenTheSmallerTransactionCommitsFirst_thenTheLargeOneLeavesNothing() {
     List<DocId> docIds = createUsers();
     long before = newestSeq();
-    assertThatThrownBy(
-            () ->
-                change(
-                    (transaction, writer) -> {
-                      CollectionVersion users = collection(transaction, "User");
-                      docIds.forEach(docId -> writer.delete(users, docId));
-                      change(
-                          (other, otherWriter) ->
-                              otherWriter.update(
-                                  users, docIds.get(0), Map.of("name", new Value.Text("x"))));
-                    }))
+    assertThatThrownBy(() ->
+            change((transaction, writer) -> {
+              CollectionVersion users = collection(transaction, "User");
+              docIds.forEach(docId -> writer.delete(users, docId));
+              change((other, otherWriter) ->
+                  otherWriter.update(users, docIds.get(0), Map.of("name", new Value.Text("x"))));
+            }))
         .isInstanceOfSatisfying(
             DefraException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.TXN_CONFLICT));
     assertThat(newestSeq()).isEqualTo(before + 1);
@@ -452,16 +431,13 @@ class LargeTransactionTest {
   @Test
   void givenAConflict_whenTheLargeTransactionCommitsFirst_thenTheSmallerOneIsRefused() {
     List<DocId> docIds = createUsers();
-    assertThatThrownBy(
-            () ->
-                change(
-                    (transaction, writer) -> {
-                      CollectionVersion users = collection(transaction, "User");
-                      writer.update(users, docIds.get(1), Map.of("name", new Value.Text("x")));
-                      change(
-                          (other, otherWriter) ->
-                              docIds.forEach(docId -> otherWriter.delete(users, docId)));
-                    }))
+    assertThatThrownBy(() ->
+            change((transaction, writer) -> {
+              CollectionVersion users = collection(transaction, "User");
+              writer.update(users, docIds.get(1), Map.of("name", new Value.Text("x")));
+              change((other, otherWriter) ->
+                  docIds.forEach(docId -> otherWriter.delete(users, docId)));
+            }))
         .isInstanceOfSatisfying(
             DefraException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.TXN_CONFLICT));
     try (Transaction transaction = database.begin(true)) {
@@ -486,14 +462,13 @@ class LargeTransactionTest {
     var spills = new AtomicInteger();
     beforeScratchWrite = spills::incrementAndGet;
     var rest = new ArrayDeque<>(docIds);
-    change(
-        (transaction, writer) -> {
-          // At least three updates remain in memory, which leaves three numbers to the others.
-          for (int afterSpill = 0; afterSpill < 4; afterSpill += spills.get() > 0 ? 1 : 0) {
-            writer.update(
-                collection(transaction, "User"), rest.pop(), Map.of("name", new Value.Text("new")));
-          }
-        });
+    change((transaction, writer) -> {
+      // At least three updates remain in memory, which leaves three numbers to the others.
+      for (int afterSpill = 0; afterSpill < 4; afterSpill += spills.get() > 0 ? 1 : 0) {
+        writer.update(
+            collection(transaction, "User"), rest.pop(), Map.of("name", new Value.Text("new")));
+      }
+    });
 
     assertThat(newestSeq()).isEqualTo(before + docIds.size() - rest.size() + others);
   }
@@ -533,12 +508,11 @@ class LargeTransactionTest {
       threads.add(new Thread(this::createEvents));
     }
     threads.add(
-        new Thread(
-            () -> {
-              for (int i = 0; i < small; i++) {
-                createUser("small " + i);
-              }
-            }));
+        new Thread(() -> {
+          for (int i = 0; i < small; i++) {
+            createUser("small " + i);
+          }
+        }));
     for (Thread thread : threads) {
       thread.setUncaughtExceptionHandler((at, failure) -> failures.add(failure));
       thread.start();
@@ -556,37 +530,33 @@ class LargeTransactionTest {
   /** Creates documents that no other transaction changes. */
   private void createEvents() {
     String of = Thread.currentThread().getName();
-    change(
-        (transaction, writer) -> {
-          for (int i = 0; i < DOCUMENTS; i++) {
-            writer.create(
-                collection(transaction, "User"),
-                Map.of("name", new Value.Text(of + " " + i)),
-                EncryptionChoice.NONE);
-          }
-        });
+    change((transaction, writer) -> {
+      for (int i = 0; i < DOCUMENTS; i++) {
+        writer.create(
+            collection(transaction, "User"),
+            Map.of("name", new Value.Text(of + " " + i)),
+            EncryptionChoice.NONE);
+      }
+    });
   }
 
   private void createUser(String name) {
-    change(
-        (transaction, writer) ->
-            writer.create(
-                collection(transaction, "User"),
-                Map.of("name", new Value.Text(name)),
-                EncryptionChoice.NONE));
+    change((transaction, writer) ->
+        writer.create(
+            collection(transaction, "User"),
+            Map.of("name", new Value.Text(name)),
+            EncryptionChoice.NONE));
   }
 
   private void updateFirst(List<DocId> docIds, int count) {
-    change(
-        (transaction, writer) ->
-            docIds
-                .subList(0, count)
-                .forEach(
-                    docId ->
-                        writer.update(
-                            collection(transaction, "User"),
-                            docId,
-                            Map.of("name", new Value.Text("new")))));
+    change((transaction, writer) ->
+        docIds
+            .subList(0, count)
+            .forEach(docId ->
+                writer.update(
+                    collection(transaction, "User"),
+                    docId,
+                    Map.of("name", new Value.Text("new")))));
   }
 
   /**

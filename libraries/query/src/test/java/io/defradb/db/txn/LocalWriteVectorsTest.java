@@ -60,16 +60,15 @@ class LocalWriteVectorsTest {
 
   static Stream<JsonNode> localCases() {
     return Vectors.cases("blocks").stream()
-        .filter(
-            golden -> {
-              for (JsonNode step : golden.get("steps")) {
-                if (!List.of("create", "update", "delete").contains(step.get("op").asText())
-                    || step.has("userIdentity")) {
-                  return false;
-                }
-              }
-              return !hasForeignHead(golden);
-            });
+        .filter(golden -> {
+          for (JsonNode step : golden.get("steps")) {
+            if (!List.of("create", "update", "delete").contains(step.get("op").asText())
+                || step.has("userIdentity")) {
+              return false;
+            }
+          }
+          return !hasForeignHead(golden);
+        });
   }
 
   /**
@@ -88,12 +87,10 @@ class LocalWriteVectorsTest {
       }
     }
     return deltas.entrySet().stream()
-        .anyMatch(
-            entry ->
-                heads.get(entry.getKey()).stream()
-                    .anyMatch(
-                        head ->
-                            !field(deltas.get(head.toString())).equals(field(entry.getValue()))));
+        .anyMatch(entry ->
+            heads.get(entry.getKey()).stream()
+                .anyMatch(
+                    head -> !field(deltas.get(head.toString())).equals(field(entry.getValue()))));
   }
 
   private static String field(Delta delta) {

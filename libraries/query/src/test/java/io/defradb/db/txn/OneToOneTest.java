@@ -45,11 +45,10 @@ class OneToOneTest {
     DocId second = fixture.create("Author", Map.of("name", new Value.Text("Ann")));
 
     try (Transaction transaction = fixture.database().begin(false)) {
-      assertThatThrownBy(
-              () ->
-                  transaction
-                      .writer(Principal.ANONYMOUS)
-                      .update(fixture.collection("Author"), second, author("Ann")))
+      assertThatThrownBy(() ->
+              transaction
+                  .writer(Principal.ANONYMOUS)
+                  .update(fixture.collection("Author"), second, author("Ann")))
           .hasMessage(
               "target document is already linked to another document. DocumentID: %s, TargetID: %s,"
                   + " RelationName: author_book",

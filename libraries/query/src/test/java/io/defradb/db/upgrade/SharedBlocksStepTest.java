@@ -82,10 +82,9 @@ class SharedBlocksStepTest {
         (cid, seq) -> firstOnly.put(ColumnFamilies.CID, cid.digest().toArray(), location(seq)));
     replica.store().write(firstOnly, Durability.OS);
 
-    assertThatThrownBy(
-            () ->
-                StoreFormat.CURRENT.upgrade(
-                    new StoreFormatTest.DyingStore(replica.store(), writes), version -> {}))
+    assertThatThrownBy(() ->
+            StoreFormat.CURRENT.upgrade(
+                new StoreFormatTest.DyingStore(replica.store(), writes), version -> {}))
         .hasMessage("killed");
     StoreFormat.CURRENT.upgrade(replica.store(), version -> {});
 

@@ -196,12 +196,11 @@ class ExplainTest {
     store.put(FakeStore.USER, "a", Map.of());
     store.put(FakeStore.USER, "b", Map.of());
     var reads = new AtomicInteger();
-    store.onRead(
-        () -> {
-          if (reads.incrementAndGet() > 1) {
-            throw new DefraException(ErrorCode.TOO_LARGE, "time is up");
-          }
-        });
+    store.onRead(() -> {
+      if (reads.incrementAndGet() > 1) {
+        throw new DefraException(ErrorCode.TOO_LARGE, "time is up");
+      }
+    });
     assertThat(explain(Explain.EXECUTE, select("User", "User").deletedShown().of("name")))
         .contains("time is up");
     assertThat(store.openCursors()).isZero();
@@ -231,14 +230,13 @@ class ExplainTest {
             Explain.EXECUTE);
     RequestRunner runner =
         Dialect.newRequestRunner(new QueryLimits(1 << 30, 1 << 30, memory), ViewQueries.NONE);
-    assertThatThrownBy(
-            () ->
-                memory.run(
-                    new HeapShare(memory),
-                    () -> {
-                      runner.run(grouped, store, Principal.ANONYMOUS, new JsonWriter());
-                      return true;
-                    }))
+    assertThatThrownBy(() ->
+            memory.run(
+                new HeapShare(memory),
+                () -> {
+                  runner.run(grouped, store, Principal.ANONYMOUS, new JsonWriter());
+                  return true;
+                }))
         .isInstanceOfSatisfying(
             DefraException.class, busy -> assertThat(busy.code()).isEqualTo(ErrorCode.BUSY));
   }

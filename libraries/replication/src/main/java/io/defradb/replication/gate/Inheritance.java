@@ -108,12 +108,11 @@ public final class Inheritance {
         docId,
         any ->
             writtenFilter(collection)
-                .map(
-                    filter ->
-                        view.views
-                            .scopes()
-                            .matching(view.transaction, collection, filter)
-                            .lastSharedSeq(docId))
+                .map(filter ->
+                    view.views
+                        .scopes()
+                        .matching(view.transaction, collection, filter)
+                        .lastSharedSeq(docId))
                 .orElse(0L));
   }
 
@@ -136,12 +135,8 @@ public final class Inheritance {
         && (entry.height() == 1
             || (entry.height() == 2
                 && entry.fields().stream()
-                    .allMatch(
-                        name ->
-                            collection
-                                .field(name)
-                                .filter(it -> it.crdt().isCounter())
-                                .isPresent())));
+                    .allMatch(name ->
+                        collection.field(name).filter(it -> it.crdt().isCounter()).isPresent())));
   }
 
   /**
@@ -150,15 +145,12 @@ public final class Inheritance {
    */
   private boolean isCreation(CollectionVersion collection, LogEntry entry) {
     return entry.heads().stream()
-        .allMatch(
-            parent ->
-                view.transaction
-                    .commits()
-                    .entry(parent)
-                    .filter(
-                        it ->
-                            isShared(collection, it)
-                                || (it.height() == 1 && hasTimeKey(collection)))
-                    .isPresent());
+        .allMatch(parent ->
+            view.transaction
+                .commits()
+                .entry(parent)
+                .filter(
+                    it -> isShared(collection, it) || (it.height() == 1 && hasTimeKey(collection)))
+                .isPresent());
   }
 }

@@ -146,10 +146,9 @@ public record NodeAdmissions(
       Set<Cid> parents = new HashSet<>();
       commits.list().forEach(commit -> parents.addAll(commit.block().heads()));
       return commits.list().stream()
-          .filter(
-              commit ->
-                  !beginsNewDocument(commit)
-                      || !parents.contains(BlockCodec.cid(BlockCodec.encode(commit.block()))))
+          .filter(commit ->
+              !beginsNewDocument(commit)
+                  || !parents.contains(BlockCodec.cid(BlockCodec.encode(commit.block()))))
           .toList();
     }
 

@@ -79,11 +79,10 @@ public final class PeerAccess {
               T result = task.apply(view);
               return view.lacksIdentity() ? Optional.<T>empty() : Optional.of(result);
             })
-        .thenCompose(
-            result ->
-                result.isPresent()
-                    ? CompletableFuture.completedFuture(result.get())
-                    : identity().thenCompose(identity -> readAs(identity, task)));
+        .thenCompose(result ->
+            result.isPresent()
+                ? CompletableFuture.completedFuture(result.get())
+                : identity().thenCompose(identity -> readAs(identity, task)));
   }
 
   /** Runs a task once on a worker. For {@code identity} see {@link Views#of}. */

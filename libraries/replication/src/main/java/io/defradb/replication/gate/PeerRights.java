@@ -198,11 +198,10 @@ public abstract sealed class PeerRights permits OpenRights, FleetRights {
     Map<EncryptionBlock, String> readable = new LinkedHashMap<>();
     for (Cid cid : cids) {
       keys.find(cid)
-          .filter(
-              key ->
-                  mayReadField(key.docId(), Objects.requireNonNull(key.fieldName()))
-                      || ((keys.isOwn(cid) || !keys.hasThirdParty(key.docId()))
-                          && isHomeOfCopy(key.docId())))
+          .filter(key ->
+              mayReadField(key.docId(), Objects.requireNonNull(key.fieldName()))
+                  || ((keys.isOwn(cid) || !keys.hasThirdParty(key.docId()))
+                      && isHomeOfCopy(key.docId())))
           .ifPresent(key -> readable.put(key, provenance(key.docId())));
     }
     return readable;

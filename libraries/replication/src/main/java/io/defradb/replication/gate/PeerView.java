@@ -264,13 +264,12 @@ public abstract sealed class PeerView permits OpenView, FleetView {
         .commits()
         .heads(docId)
         .filter(found -> !found.composite().isEmpty())
-        .map(
-            found -> {
-              List<Cid> shared = scope(found.collectionId()).sharedHeads(docId, found.composite());
-              return !shared.isEmpty() && mayName(found.collectionId(), docId)
-                  ? shared
-                  : List.<Cid>of();
-            })
+        .map(found -> {
+          List<Cid> shared = scope(found.collectionId()).sharedHeads(docId, found.composite());
+          return !shared.isEmpty() && mayName(found.collectionId(), docId)
+              ? shared
+              : List.<Cid>of();
+        })
         .orElse(List.of());
   }
 
@@ -374,9 +373,8 @@ public abstract sealed class PeerView permits OpenView, FleetView {
     DocId docId = entry.docId();
     return rules.members().grantedFilters(peer, collection.collectionId()).stream()
         .map(filter -> views.scopes().matching(transaction, collection, filter))
-        .anyMatch(
-            scope ->
-                scope.isWhole() || (docId != null && entry.seq() <= scope.lastSharedSeq(docId)));
+        .anyMatch(scope ->
+            scope.isWhole() || (docId != null && entry.seq() <= scope.lastSharedSeq(docId)));
   }
 
   /**
@@ -408,11 +406,9 @@ public abstract sealed class PeerView permits OpenView, FleetView {
     return (isShared(docId) || isSoleAuthor(docId))
         && (ignoresPolicies()
             || (transaction.commits().collectionOf(docId).isPresent()
-                && allows(
-                    it ->
-                        new CommitAccess(
-                                transaction, it.did().equals(did) ? it : Principal.ANONYMOUS)
-                            .isVisible(docId))));
+                && allows(it ->
+                    new CommitAccess(transaction, it.did().equals(did) ? it : Principal.ANONYMOUS)
+                        .isVisible(docId))));
   }
 
   /**
@@ -558,11 +554,10 @@ public abstract sealed class PeerView permits OpenView, FleetView {
         .catalog()
         .byVersionId(delta.schemaVersionId())
         // The rights of a document whose blocks are only pending may not have arrived.
-        .filter(
-            it ->
-                it.policy() == null
-                    || docId == null
-                    || transaction.commits().collectionOf(docId).isPresent())
+        .filter(it ->
+            it.policy() == null
+                || docId == null
+                || transaction.commits().collectionOf(docId).isPresent())
         .filter(collection -> passesPolicy(collection, docId))
         .isPresent();
   }

@@ -38,12 +38,11 @@ public record RightsEntry(String collectionId, DocId docId, DocumentRights right
     out.text(rights.owner()).text(rights.creator()).varint(rights.relationships().size());
     rights
         .relationships()
-        .forEach(
-            (key, state) -> {
-              out.text(key.relation()).text(key.actor()).octet(state.isGranted() ? 1 : 0);
-              out.varint(state.revocations().size());
-              state.revocations().forEach((replica, count) -> out.varint(replica).varint(count));
-            });
+        .forEach((key, state) -> {
+          out.text(key.relation()).text(key.actor()).octet(state.isGranted() ? 1 : 0);
+          out.varint(state.revocations().size());
+          state.revocations().forEach((replica, count) -> out.varint(replica).varint(count));
+        });
   }
 
   /** Reads entries. Throws a {@code DefraException} if one is malformed. */

@@ -118,11 +118,10 @@ record HostPushTarget(
   public CompletionStage<Void> merge(PeerId peer, PushLog log, Duration limit) {
     DocId docId = log.docId();
     return stage(peer, log, log.parts(), limit)
-        .thenCompose(
-            done ->
-                docId == null
-                    ? CompletableFuture.completedFuture(null)
-                    : heads.await(peer, docId, log.cid(), limit));
+        .thenCompose(done ->
+            docId == null
+                ? CompletableFuture.completedFuture(null)
+                : heads.await(peer, docId, log.cid(), limit));
   }
 
   @Override
@@ -153,9 +152,8 @@ record HostPushTarget(
         .thenCompose(connection -> subDags.awaitIdentified(peer))
         .thenCompose(known -> unmarkedSeconds(peer, collectionId))
         // Both nodes round their times to seconds.
-        .thenApply(
-            age ->
-                age == 0 ? Optional.empty() : Optional.of(clock.instant().minusSeconds(age - 2)));
+        .thenApply(age ->
+            age == 0 ? Optional.empty() : Optional.of(clock.instant().minusSeconds(age - 2)));
   }
 
   private CompletionStage<Long> unmarkedSeconds(PeerId peer, String collectionId) {

@@ -111,12 +111,11 @@ final class PeerReplication implements Replication {
   @Override
   public CompletionStage<Void> sync(
       String collection, List<String> docIds, @Nullable Duration timeout) {
-    return later(
-        () ->
-            sync(
-                docIds.stream().map(DocIds::parse).toList(),
-                collection(collection),
-                timeout == null ? SYNC_LIMIT : timeout));
+    return later(() ->
+        sync(
+            docIds.stream().map(DocIds::parse).toList(),
+            collection(collection),
+            timeout == null ? SYNC_LIMIT : timeout));
   }
 
   private CompletionStage<Void> sync(
@@ -132,16 +131,15 @@ final class PeerReplication implements Replication {
     }
     return evicted
         .bringBackOwn(version, documents)
-        .thenAccept(
-            absent -> {
-              if (!absent.isEmpty()) {
-                throw new DefraException(
-                    ErrorCode.UNAVAILABLE,
-                    "the flow of the collection only goes up, and no reachable hub has commits of the document from this node",
-                    "DocID",
-                    absent.get(0).text());
-              }
-            });
+        .thenAccept(absent -> {
+          if (!absent.isEmpty()) {
+            throw new DefraException(
+                ErrorCode.UNAVAILABLE,
+                "the flow of the collection only goes up, and no reachable hub has commits of the document from this node",
+                "DocID",
+                absent.get(0).text());
+          }
+        });
   }
 
   @Override
@@ -156,14 +154,13 @@ final class PeerReplication implements Replication {
   @Override
   public CompletionStage<List<FetchedDocument>> fetch(
       PeerInfo peer, String collection, List<DocumentHeads> documents, Principal owner) {
-    return later(
-        () -> {
-          CollectionVersion version = collection(collection);
-          return connected(peer)
-              .thenComposeAsync(
-                  connection -> fetch(connection.remotePeer(), version, documents, owner),
-                  links.workers());
-        });
+    return later(() -> {
+      CollectionVersion version = collection(collection);
+      return connected(peer)
+          .thenComposeAsync(
+              connection -> fetch(connection.remotePeer(), version, documents, owner),
+              links.workers());
+    });
   }
 
   /**
@@ -224,12 +221,10 @@ final class PeerReplication implements Replication {
             .filter(peer -> peer.addresses().stream().anyMatch(named.addresses()::contains))
             .findFirst()
             .orElse(named);
-    return later(
-        () ->
-            withPeer(
-                known,
-                peer ->
-                    links.replicators().delete(peer.id(), target.collections(), target.docIds())));
+    return later(() ->
+        withPeer(
+            known,
+            peer -> links.replicators().delete(peer.id(), target.collections(), target.docIds())));
   }
 
   private static <T> CompletionStage<T> later(Supplier<CompletionStage<T>> action) {
@@ -304,21 +299,17 @@ final class PeerReplication implements Replication {
   @Override
   public CompletionStage<List<DocumentDifference>> compare(
       PeerInfo peer, List<String> collections, int max) {
-    return later(
-        () ->
-            connected(peer)
-                .thenCompose(
-                    connection ->
-                        links.checking.comparison.compare(
-                            connection.remotePeer(), collections, max)));
+    return later(() ->
+        connected(peer)
+            .thenCompose(connection ->
+                links.checking.comparison.compare(connection.remotePeer(), collections, max)));
   }
 
   @Override
   public CompletionStage<SchemaImport.Result> pullSchema(
       PeerInfo peer, SchemaImport.Request request) {
-    return later(
-        () ->
-            connected(peer)
-                .thenCompose(connection -> links.pullTypes(connection.remotePeer(), request)));
+    return later(() ->
+        connected(peer)
+            .thenCompose(connection -> links.pullTypes(connection.remotePeer(), request)));
   }
 }

@@ -131,31 +131,28 @@ public final class ProtocolRegistry {
                 stream
                     .readToEnd(protocol.limits().requestBytesMax(), protocol.limits().timeout())
                     .thenCompose(request -> response(server, caller, request))
-                    .whenComplete(
-                        (response, failure) -> {
-                          if (failure != null) {
-                            server.failed(caller, failure);
-                          }
-                        })
+                    .whenComplete((response, failure) -> {
+                      if (failure != null) {
+                        server.failed(caller, failure);
+                      }
+                    })
                     .thenApply(response -> Map.entry(caller, response)))
-        .thenAccept(
-            result -> {
-              CompletionStage<Void> taken = stream.write(result.getValue());
-              stream.closeWrite();
-              server.sent(result.getKey(), result.getValue(), taken);
-            });
+        .thenAccept(result -> {
+          CompletionStage<Void> taken = stream.write(result.getValue());
+          stream.closeWrite();
+          server.sent(result.getKey(), result.getValue(), taken);
+        });
   }
 
   /** Admits the requests of one protocol, and counts those that are open. */
   private record Slots<C>(Gate gate, Check<C> check, FairShareLimiter<PeerId> limiter) {
     <T> CompletionStage<T> run(Stream stream, Function<C, CompletionStage<T>> task) {
       return run(stream.remotePeer(), stream.connection(), task)
-          .whenComplete(
-              (result, failure) -> {
-                if (failure != null) {
-                  stream.reset();
-                }
-              });
+          .whenComplete((result, failure) -> {
+            if (failure != null) {
+              stream.reset();
+            }
+          });
     }
 
     <T> CompletionStage<T> run(

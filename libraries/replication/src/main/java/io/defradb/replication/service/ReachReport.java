@@ -31,12 +31,11 @@ final class ReachReport {
       PeerReach reach, List<Multiaddr> listening, PortMapping.@Nullable State mapping) {
     List<Relay> relays =
         reach.relays().stream()
-            .map(
-                relay ->
-                    new Relay(
-                        relay.relay().toString(),
-                        relay.addresses().stream().map(Multiaddr::toString).toList(),
-                        relay.error()))
+            .map(relay ->
+                new Relay(
+                    relay.relay().toString(),
+                    relay.addresses().stream().map(Multiaddr::toString).toList(),
+                    relay.error()))
             .toList();
     return new NetworkReach(
         switch (reach.reachability()) {

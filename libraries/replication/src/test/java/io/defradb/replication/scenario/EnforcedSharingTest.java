@@ -143,11 +143,10 @@ class EnforcedSharingTest {
     assertThat(neighbour.isCaughtUp()).isFalse();
     assertThat(neighbour.replication().status().get(0).problems())
         .singleElement()
-        .satisfies(
-            problem -> {
-              assertThat(problem.cause()).isEqualTo(Notice.NOT_AUTHORIZED);
-              assertThat(problem.text()).contains(revoked.did(), docId.text());
-            });
+        .satisfies(problem -> {
+          assertThat(problem.cause()).isEqualTo(Notice.NOT_AUTHORIZED);
+          assertThat(problem.text()).contains(revoked.did(), docId.text());
+        });
 
     rights.admitAll();
     notes.run(30);

@@ -71,10 +71,8 @@ class EvictionTest extends RetentionNodes {
     edge.retention().set("Stock", evictAfter(1, hub));
     run(5);
 
-    assertThatThrownBy(
-            () ->
-                edge.replica()
-                    .create("Stock", "{\"sku\":\"x\",\"amount\":2}", EncryptionChoice.NONE))
+    assertThatThrownBy(() ->
+            edge.replica().create("Stock", "{\"sku\":\"x\",\"amount\":2}", EncryptionChoice.NONE))
         .hasMessageContaining("evicted");
     assertThatThrownBy(() -> edge.replica().delete("Stock", docId)).hasMessageContaining("evicted");
     sync("Stock", docId);
@@ -531,11 +529,10 @@ class EvictionTest extends RetentionNodes {
     run(10);
 
     assertThat(List.of(edge, hub))
-        .allSatisfy(
-            node ->
-                assertThat(readings(node))
-                    .extracting(reading -> reading.get("name").asText())
-                    .containsExactly("later"));
+        .allSatisfy(node ->
+            assertThat(readings(node))
+                .extracting(reading -> reading.get("name").asText())
+                .containsExactly("later"));
   }
 
   @Test

@@ -243,16 +243,14 @@ class FieldReplicationTest {
   private static int countKeyEntries(SimulatedNode node) {
     try (Transaction transaction = node.replica().database().begin(true)) {
       return Stream.of('k', 'm', 't')
-          .mapToInt(
-              letter ->
-                  transaction.catalog().active().stream()
-                      .mapToInt(
-                          it ->
-                              GroupedTable.byCollection(
-                                      RecordKind.FIELD_KEY, letter, Codec.BYTES, Codec.BYTES)
-                                  .of(transaction.catalog().shortId(it.collectionId()))
-                                  .count(transaction.local()))
-                      .sum())
+          .mapToInt(letter ->
+              transaction.catalog().active().stream()
+                  .mapToInt(it ->
+                      GroupedTable.byCollection(
+                              RecordKind.FIELD_KEY, letter, Codec.BYTES, Codec.BYTES)
+                          .of(transaction.catalog().shortId(it.collectionId()))
+                          .count(transaction.local()))
+                  .sum())
           .sum();
     }
   }

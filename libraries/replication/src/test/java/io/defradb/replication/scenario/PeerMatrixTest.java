@@ -171,11 +171,10 @@ class PeerMatrixTest {
     try (var gossip =
         new GossipSub(
             visitor, MemoryHosts.key("visitor"), 1, new Random(1), GossipSettings.DEFAULT)) {
-      gossip.listen(
-          (peer, topics) ->
-              topics.stream()
-                  .filter(topic -> !topic.endsWith("/_response")) // to the node's own requests
-                  .forEach(topic -> served.add("topic " + topic)));
+      gossip.listen((peer, topics) ->
+          topics.stream()
+              .filter(topic -> !topic.endsWith("/_response")) // to the node's own requests
+              .forEach(topic -> served.add("topic " + topic)));
       hosts.await(visitor.connect(node.addresses()));
       network.schedule().runFor(LIMIT);
       served.addAll(visitor.peers().protocols(node.id()));

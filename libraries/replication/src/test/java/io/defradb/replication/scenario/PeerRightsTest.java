@@ -85,13 +85,12 @@ class PeerRightsTest {
 
   static Stream<Arguments> targets() {
     return Stream.of(PeerRole.values())
-        .flatMap(
-            role ->
-                Stream.of(
-                    Arguments.of(role, false, false),
-                    Arguments.of(role, false, true),
-                    Arguments.of(role, true, false),
-                    Arguments.of(role, true, true)));
+        .flatMap(role ->
+            Stream.of(
+                Arguments.of(role, false, false),
+                Arguments.of(role, false, true),
+                Arguments.of(role, true, false),
+                Arguments.of(role, true, true)));
   }
 
   @ParameterizedTest

@@ -185,11 +185,9 @@ class ProtectedCopiesTest {
       case BATCH -> from.replication().setReplicator(to.asTarget(false));
       case GOSSIP -> {
         to.replication().documents().add(notes.stream().map(DocId::text).toList());
-        notes.forEach(
-            note ->
-                change(
-                    from,
-                    (transaction, type) -> transaction.noteAccess(type, note, LostReaders.NONE)));
+        notes.forEach(note ->
+            change(
+                from, (transaction, type) -> transaction.noteAccess(type, note, LostReaders.NONE)));
       }
       case DOCUMENT_SYNC -> {
         run(2);
@@ -435,11 +433,10 @@ class ProtectedCopiesTest {
     run(10);
 
     assertThat(
-            warnings(
-                () -> {
-                  restore(home, copy);
-                  run(90);
-                }))
+            warnings(() -> {
+              restore(home, copy);
+              run(90);
+            }))
         .anyMatch(line -> line.contains("Its revocations do not apply on this node"));
   }
 

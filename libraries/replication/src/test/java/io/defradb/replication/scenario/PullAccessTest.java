@@ -32,10 +32,8 @@ class PullAccessTest {
 
   static List<Setup> setups() {
     return Arrays.stream(PeerRole.values())
-        .flatMap(
-            role ->
-                Arrays.stream(Kind.values())
-                    .map(kind -> new Setup(role, kind, Proof.SIGNED, false)))
+        .flatMap(role ->
+            Arrays.stream(Kind.values()).map(kind -> new Setup(role, kind, Proof.SIGNED, false)))
         .toList();
   }
 

@@ -123,22 +123,18 @@ class ThinLinkTest {
         all.stream().map(it -> new PullRequest.Selection(it.collectionId(), "{}")).toList();
     new PullClient(device.host.connections(hub.host.id()).get(0))
         .changes(new PullRequest.Changes(selections, position, Duration.ofMinutes(1)))
-        .thenAccept(
-            page ->
-                fetch(all.get(0), page.parts().get(0))
-                    .thenCompose(done -> fetch(all.get(1), page.parts().get(1)))
-                    .thenRun(() -> pull(page.position())));
+        .thenAccept(page ->
+            fetch(all.get(0), page.parts().get(0))
+                .thenCompose(done -> fetch(all.get(1), page.parts().get(1)))
+                .thenRun(() -> pull(page.position())));
   }
 
   private CompletionStage<?> fetch(CollectionVersion collection, PullPage.Part part) {
     List<DocumentHeads> heads =
         part.matching().stream()
-            .map(
-                it ->
-                    new DocumentHeads(
-                        it.docId().text(),
-                        it.heads().stream().map(Cid::toString).toList(),
-                        List.of()))
+            .map(it ->
+                new DocumentHeads(
+                    it.docId().text(), it.heads().stream().map(Cid::toString).toList(), List.of()))
             .toList();
     return device.services.links().fetcher().fetch(hub.host.id(), collection, heads);
   }
@@ -180,15 +176,14 @@ class ThinLinkTest {
     replicate();
     List<DocId> docIds = new ArrayList<>();
     long bytes =
-        bytesOf(
-            () -> {
-              for (int i = 0; i < 300; i++) {
-                docIds.add(device.create("Reading"));
-              }
-              for (String json : List.of("{\"age\":101}", "{\"age\":102}", "{\"age\":103}")) {
-                docIds.forEach(docId -> device.replica.update("Reading", docId, json));
-              }
-            });
+        bytesOf(() -> {
+          for (int i = 0; i < 300; i++) {
+            docIds.add(device.create("Reading"));
+          }
+          for (String json : List.of("{\"age\":101}", "{\"age\":102}", "{\"age\":103}")) {
+            docIds.forEach(docId -> device.replica.update("Reading", docId, json));
+          }
+        });
 
     assertThat(bytes / 1_200).isLessThan(200);
   }
@@ -200,10 +195,8 @@ class ThinLinkTest {
     List<DocumentHeads> heads = new ArrayList<>();
     hub.replica.log(0).stream()
         .filter(entry -> entry.docId() != null)
-        .forEach(
-            entry ->
-                heads.add(
-                    new DocumentHeads("" + entry.docId(), List.of("" + entry.cid()), List.of())));
+        .forEach(entry ->
+            heads.add(new DocumentHeads("" + entry.docId(), List.of("" + entry.cid()), List.of())));
     long before = bytes();
 
     var fetched =

@@ -108,11 +108,10 @@ class TravellingRightsTest {
     link(near, hub("one"), hub("two"), far);
     DocId note = near.create(ANN, "north", "secret");
     DocId open = near.create(ANONYMOUS, "north", "open");
-    promptly(
-        () -> {
-          assertThat(nodes.values()).noneMatch(node -> node.shows(BOB, note));
-          return far.shows(ANN, note) && far.shows(ANONYMOUS, open);
-        });
+    promptly(() -> {
+      assertThat(nodes.values()).noneMatch(node -> node.shows(BOB, note));
+      return far.shows(ANN, note) && far.shows(ANONYMOUS, open);
+    });
 
     far.grant(ANN, note, "editor", BOB);
     promptly(() -> near.shows(BOB, note));
@@ -347,11 +346,10 @@ class TravellingRightsTest {
     DocId note = edge.create(ANN, "north", "secret");
     DocId open = edge.create(ANONYMOUS, "north", "open");
     edge.pushTo(hub, true);
-    promptly(
-        () -> {
-          assertThat(hub.shows(ANONYMOUS, note)).isFalse();
-          return hub.shows(ANN, note) && hub.shows(ANONYMOUS, open);
-        });
+    promptly(() -> {
+      assertThat(hub.shows(ANONYMOUS, note)).isFalse();
+      return hub.shows(ANN, note) && hub.shows(ANONYMOUS, open);
+    });
     settle();
     edge.write(ANN, note, "text", "edited");
     promptly(() -> hub.text(ANN, note).equals("edited"));
@@ -503,11 +501,10 @@ class TravellingRightsTest {
         assertThat(line).noneMatch(next -> next.shows(ANONYMOUS, note));
       }
     }
-    line.forEach(
-        one ->
-            line.stream()
-                .filter(other -> !other.equals(one))
-                .forEach(other -> network.join(one.name, other.name)));
+    line.forEach(one ->
+        line.stream()
+            .filter(other -> !other.equals(one))
+            .forEach(other -> network.join(one.name, other.name)));
     link(line.toArray(RightsNode[]::new));
     network.schedule().runFor(Duration.ofMinutes(6));
 

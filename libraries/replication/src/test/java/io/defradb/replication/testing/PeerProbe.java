@@ -203,11 +203,10 @@ public enum PeerProbe {
     private Result judge(Optional<Bytes> response) {
       return response
           .map(Bytes::toHex)
-          .map(
-              hex ->
-                  hex.contains(uuid().toHex()) || hex.contains(Bytes.utf8(docId.text()).toHex())
-                      ? Result.REVEALED
-                      : Result.SILENT)
+          .map(hex ->
+              hex.contains(uuid().toHex()) || hex.contains(Bytes.utf8(docId.text()).toHex())
+                  ? Result.REVEALED
+                  : Result.SILENT)
           .orElse(Result.REJECTED);
     }
   }

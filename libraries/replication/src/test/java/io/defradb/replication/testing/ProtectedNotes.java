@@ -85,17 +85,16 @@ public final class ProtectedNotes {
    * their blocks.
    */
   public void check(List<SimulatedNode> nodes, MemoryNetwork network) {
-    notes.forEach(
-        (docId, note) -> {
-          if (note.readers.isEmpty()) {
-            Set<Cid> values = values(note.home.replica(), docId);
-            nodes.stream()
-                .filter(node -> node != note.home)
-                .forEach(node -> checkHasNone(node, values));
-          } else {
-            note.readers.forEach(reader -> checkIsRead(docId, note.home, reader, network));
-          }
-        });
+    notes.forEach((docId, note) -> {
+      if (note.readers.isEmpty()) {
+        Set<Cid> values = values(note.home.replica(), docId);
+        nodes.stream()
+            .filter(node -> node != note.home)
+            .forEach(node -> checkHasNone(node, values));
+      } else {
+        note.readers.forEach(reader -> checkIsRead(docId, note.home, reader, network));
+      }
+    });
   }
 
   /** Returns the blocks with values; all subscribers receive the composite. */

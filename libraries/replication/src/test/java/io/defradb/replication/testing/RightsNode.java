@@ -197,12 +197,11 @@ public final class RightsNode implements Sharing, Admission, FlowSettings, Membe
   }
 
   public void revoke(Principal owner, DocId docId, String relation, Principal actor) {
-    change(
-        (transaction, notes) ->
-            transaction
-                .access()
-                .removeRelationship(
-                    owner, notes, new Relationship(docId.text(), relation, actor.did())));
+    change((transaction, notes) ->
+        transaction
+            .access()
+            .removeRelationship(
+                owner, notes, new Relationship(docId.text(), relation, actor.did())));
   }
 
   public void change(BiConsumer<Transaction, CollectionVersion> change) {

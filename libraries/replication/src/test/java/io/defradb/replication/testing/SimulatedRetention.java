@@ -71,12 +71,11 @@ public final class SimulatedRetention implements Retention.Worker {
   public void wake() {
     process
         .workers()
-        .execute(
-            () -> {
-              if (retention.step()) {
-                wake();
-              }
-            });
+        .execute(() -> {
+          if (retention.step()) {
+            wake();
+          }
+        });
   }
 
   @Override

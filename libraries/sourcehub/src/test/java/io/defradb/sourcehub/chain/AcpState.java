@@ -45,19 +45,17 @@ final class AcpState {
     stored(id)
         .draft
         .resources()
-        .forEach(
-            (name, resource) -> {
-              var described = Acp.Policy.Resource.newBuilder().setName(name);
-              resource
-                  .permissions()
-                  .forEach(
-                      (permission, expression) ->
-                          described.addPermissions(
-                              Acp.Policy.Permission.newBuilder()
-                                  .setName(permission)
-                                  .setExpression(expression)));
-              policy.addResources(described);
-            });
+        .forEach((name, resource) -> {
+          var described = Acp.Policy.Resource.newBuilder().setName(name);
+          resource
+              .permissions()
+              .forEach((permission, expression) ->
+                  described.addPermissions(
+                      Acp.Policy.Permission.newBuilder()
+                          .setName(permission)
+                          .setExpression(expression)));
+          policy.addResources(described);
+        });
     return Acp.PolicyResponse.newBuilder()
         .setRecord(Acp.PolicyRecord.newBuilder().setPolicy(policy))
         .build();
@@ -127,16 +125,15 @@ final class AcpState {
     var response = Acp.OwnerResponse.newBuilder();
     objects.getOrDefault(new Key(request.getPolicyId(), request.getObject()), Set.of()).stream()
         .filter(it -> it.getRelation().equals(OWNER))
-        .forEach(
-            it ->
-                response
-                    .setIsRegistered(true)
-                    .setRecord(
-                        Acp.RelationshipRecord.newBuilder()
-                            .setRelationship(it)
-                            .setMetadata(
-                                Acp.RelationshipRecord.Metadata.newBuilder()
-                                    .setOwnerDid(it.getSubject().getActor().getId()))));
+        .forEach(it ->
+            response
+                .setIsRegistered(true)
+                .setRecord(
+                    Acp.RelationshipRecord.newBuilder()
+                        .setRelationship(it)
+                        .setMetadata(
+                            Acp.RelationshipRecord.Metadata.newBuilder()
+                                .setOwnerDid(it.getSubject().getActor().getId()))));
     return response.build();
   }
 
@@ -144,18 +141,13 @@ final class AcpState {
     stored(request.getPolicyId());
     String resource = request.getSelector().getObjects().getResource();
     var response = Acp.FilterResponse.newBuilder();
-    objects.forEach(
-        (key, relationships) -> {
-          if (key.policyId.equals(request.getPolicyId())
-              && key.object.getResource().equals(resource)) {
-            relationships.forEach(
-                it ->
-                    response.addRecords(
-                        Acp.RelationshipRecord.newBuilder()
-                            .setPolicyId(key.policyId)
-                            .setRelationship(it)));
-          }
-        });
+    objects.forEach((key, relationships) -> {
+      if (key.policyId.equals(request.getPolicyId()) && key.object.getResource().equals(resource)) {
+        relationships.forEach(it ->
+            response.addRecords(
+                Acp.RelationshipRecord.newBuilder().setPolicyId(key.policyId).setRelationship(it)));
+      }
+    });
     return response.build();
   }
 
@@ -164,13 +156,12 @@ final class AcpState {
     String actor = request.getAccess().getActor().getId();
     boolean isValid =
         request.getAccess().getOperationsList().stream()
-            .allMatch(
-                it ->
-                    rules.isGranted(
-                        it.getObject().getResource(),
-                        it.getPermission(),
-                        relation ->
-                            has(new Key(request.getPolicyId(), it.getObject()), relation, actor)));
+            .allMatch(it ->
+                rules.isGranted(
+                    it.getObject().getResource(),
+                    it.getPermission(),
+                    relation ->
+                        has(new Key(request.getPolicyId(), it.getObject()), relation, actor)));
     return Acp.VerifyResponse.newBuilder().setValid(isValid).build();
   }
 

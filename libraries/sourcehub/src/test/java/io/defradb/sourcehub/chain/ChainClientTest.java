@@ -191,10 +191,9 @@ class ChainClientTest {
     chain.halt(true);
     await()
         .atMost(Duration.ofMinutes(1))
-        .untilAsserted(
-            () ->
-                assertThatThrownBy(() -> queries.relationships(policy, "note"))
-                    .hasMessageContaining("no block has followed"));
+        .untilAsserted(() ->
+            assertThatThrownBy(() -> queries.relationships(policy, "note"))
+                .hasMessageContaining("no block has followed"));
     chain.halt(false);
     await()
         .atMost(Duration.ofMinutes(1))

@@ -77,18 +77,17 @@ final class CometServer implements AutoCloseable {
             .formatHex(Base64.getDecoder().decode(call.at("/params/hash").asText()));
     return ledger
         .find(hash)
-        .map(
-            tx ->
-                "\"result\":{\"hash\":\"%s\",\"height\":\"%d\",\"tx_result\":%s}"
-                    .formatted(
-                        hash,
-                        tx.height(),
-                        new ObjectMapper()
-                            .createObjectNode()
-                            .put("code", tx.code())
-                            .put("codespace", tx.codespace())
-                            .put("log", tx.log())
-                            .put("data", tx.data())))
+        .map(tx ->
+            "\"result\":{\"hash\":\"%s\",\"height\":\"%d\",\"tx_result\":%s}"
+                .formatted(
+                    hash,
+                    tx.height(),
+                    new ObjectMapper()
+                        .createObjectNode()
+                        .put("code", tx.code())
+                        .put("codespace", tx.codespace())
+                        .put("log", tx.log())
+                        .put("data", tx.data())))
         .orElse(
             "\"error\":{\"code\":-32603,\"message\":\"Internal error\",\"data\":\"tx ("
                 + hash

@@ -76,13 +76,12 @@ final class Ledger {
 
   synchronized Optional<Cosmos.BaseAccount> account(String address) {
     return Optional.ofNullable(accounts.get(address))
-        .map(
-            it ->
-                Cosmos.BaseAccount.newBuilder()
-                    .setAddress(address)
-                    .setAccountNumber(it.number)
-                    .setSequence(it.committedSequence)
-                    .build());
+        .map(it ->
+            Cosmos.BaseAccount.newBuilder()
+                .setAddress(address)
+                .setAccountNumber(it.number)
+                .setSequence(it.committedSequence)
+                .build());
   }
 
   synchronized List<String> tokens() {

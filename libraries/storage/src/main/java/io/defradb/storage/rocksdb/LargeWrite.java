@@ -118,18 +118,17 @@ final class LargeWrite implements BulkWrite {
   public void commit() {
     store.flush(); // the files bypass the log, so they must not depend on entries that are only
     // there
-    store.change(
-        instance -> {
-          try {
-            decide();
-            store.whileUnreadable(instance, this::apply);
-          } catch (IOException e) {
-            if (isDecided(directory)) {
-              store.markUnusable(); // nothing else may be written until an opening completes it
-            }
-            throw e;
-          }
-        });
+    store.change(instance -> {
+      try {
+        decide();
+        store.whileUnreadable(instance, this::apply);
+      } catch (IOException e) {
+        if (isDecided(directory)) {
+          store.markUnusable(); // nothing else may be written until an opening completes it
+        }
+        throw e;
+      }
+    });
   }
 
   /** Returns whether the store in {@code directory} must still complete a write. */

@@ -52,11 +52,10 @@ final class LogSync {
       if (recovery.writeFailure() != null && !hasFailed) {
         syncFiles();
       } else {
-        recovery.change(
-            instance -> {
-              instance.database().syncWal();
-              recovery.acknowledged().noteSynced(sequence);
-            });
+        recovery.change(instance -> {
+          instance.database().syncWal();
+          recovery.acknowledged().noteSynced(sequence);
+        });
       }
     } catch (DefraException e) {
       hasFailed = true;

@@ -49,9 +49,8 @@ final class ManualCompaction {
   /** See {@link io.defradb.storage.KeyValueStore#compact}. */
   boolean compact(List<ColumnRange> ranges) {
     var isComplete = new AtomicBoolean();
-    store.change(
-        instance ->
-            isComplete.set(awaitOlderSnapshots(instance, instance.sequence(), COMPACT_POLLS_MAX)));
+    store.change(instance ->
+        isComplete.set(awaitOlderSnapshots(instance, instance.sequence(), COMPACT_POLLS_MAX)));
     compactRanges(ranges);
     return isComplete.get();
   }

@@ -114,14 +114,13 @@ final class RocksDbCheckpoint implements StoreCheckpoint {
     if (name.endsWith(".sst")) { // opening the copy checks the other files
       new TableFile(folder.resolve(name))
           .check()
-          .ifPresent(
-              damage -> {
-                throw new DefraException(
-                    ErrorCode.CORRUPT,
-                    "the store is damaged: run `defradb repair` before a backup",
-                    "Detail",
-                    damage);
-              });
+          .ifPresent(damage -> {
+            throw new DefraException(
+                ErrorCode.CORRUPT,
+                "the store is damaged: run `defradb repair` before a backup",
+                "Detail",
+                damage);
+          });
     }
   }
 

@@ -156,12 +156,11 @@ final class RocksDbInstance implements AutoCloseable {
 
   /** Returns the names of the table files. */
   List<String> tables() {
-    return read(
-        () ->
-            database.getLiveFilesMetaData().stream()
-                .map(table -> table.fileName().replaceFirst("^[/\\\\]", ""))
-                .sorted()
-                .toList());
+    return read(() ->
+        database.getLiveFilesMetaData().stream()
+            .map(table -> table.fileName().replaceFirst("^[/\\\\]", ""))
+            .sorted()
+            .toList());
   }
 
   /** Returns how many flushes and compactions have failed. */
@@ -184,10 +183,9 @@ final class RocksDbInstance implements AutoCloseable {
   }
 
   private long entriesInMemory(ColumnFamilyHandle family) {
-    return read(
-        () ->
-            database.getLongProperty(family, "rocksdb.num-entries-active-mem-table")
-                + database.getLongProperty(family, "rocksdb.num-entries-imm-mem-tables"));
+    return read(() ->
+        database.getLongProperty(family, "rocksdb.num-entries-active-mem-table")
+            + database.getLongProperty(family, "rocksdb.num-entries-imm-mem-tables"));
   }
 
   private <T> T read(Call<T> call) {
@@ -227,11 +225,10 @@ final class RocksDbInstance implements AutoCloseable {
   boolean stopChanges() {
     writers.close();
     return !hasWriters
-        && read(
-            () -> {
-              database.cancelAllBackgroundWork(true);
-              return true;
-            });
+        && read(() -> {
+          database.cancelAllBackgroundWork(true);
+          return true;
+        });
   }
 
   byte[] encode(WriteBatch batch) {

@@ -45,12 +45,11 @@ record RocksDbOpener(
     try {
       var descriptors = new ArrayList<ColumnFamilyDescriptor>();
       Map<String, ColumnFamily> families = families(isWritable);
-      families.forEach(
-          (name, family) ->
-              descriptors.add(
-                  new ColumnFamilyDescriptor(
-                      name.getBytes(StandardCharsets.UTF_8),
-                      tuning.column(family.access(), family.isSealed()))));
+      families.forEach((name, family) ->
+          descriptors.add(
+              new ColumnFamilyDescriptor(
+                  name.getBytes(StandardCharsets.UTF_8),
+                  tuning.column(family.access(), family.isSealed()))));
       // Chained logs make RocksDB reject a store without a log even if its tables have all data.
       boolean areLogsChained = !StoreFolder.hasStore(directory) || StoreFolder.hasLog(directory);
       DBOptions options = tuning.database(recovery, areLogsChained).setParanoidChecks(isStrict);

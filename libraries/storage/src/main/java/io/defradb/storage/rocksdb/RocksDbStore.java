@@ -114,24 +114,23 @@ public final class RocksDbStore implements KeyValueStore {
 
   @Override
   public void write(WriteBatch batch, Durability durability) {
-    change(
-        instance -> {
-          byte[] encoded = instance.encode(batch);
-          if (batch.isUrgent()) {
-            space.checkUrgent(encoded.length);
-          } else if (!batch.isFreeingSpace() || !space.hasHalfReserve(encoded.length)) {
-            space.check(encoded.length);
-          }
-          long before = instance.sequence();
-          instance.write(encoded, durability);
-          long sequence = before + batch.operations().size();
-          if (hasData(batch)) {
-            recovery.acknowledged().note(sequence, durability == Durability.SYNC);
-          }
-          if (durability == Durability.SYNC) {
-            logSync.noteSynced(sequence);
-          }
-        });
+    change(instance -> {
+      byte[] encoded = instance.encode(batch);
+      if (batch.isUrgent()) {
+        space.checkUrgent(encoded.length);
+      } else if (!batch.isFreeingSpace() || !space.hasHalfReserve(encoded.length)) {
+        space.check(encoded.length);
+      }
+      long before = instance.sequence();
+      instance.write(encoded, durability);
+      long sequence = before + batch.operations().size();
+      if (hasData(batch)) {
+        recovery.acknowledged().note(sequence, durability == Durability.SYNC);
+      }
+      if (durability == Durability.SYNC) {
+        logSync.noteSynced(sequence);
+      }
+    });
   }
 
   @Override
@@ -211,19 +210,18 @@ public final class RocksDbStore implements KeyValueStore {
 
   /** Runs a change while no large write is half applied. */
   void betweenLargeWrites(Change change) {
-    change(
-        instance -> {
-          long stamp = agreement.readLock();
-          try {
-            DefraException writeFailure = recovery.writeFailure();
-            if (writeFailure != null) {
-              throw writeFailure;
-            }
-            change.run(instance);
-          } finally {
-            agreement.unlockRead(stamp);
-          }
-        });
+    change(instance -> {
+      long stamp = agreement.readLock();
+      try {
+        DefraException writeFailure = recovery.writeFailure();
+        if (writeFailure != null) {
+          throw writeFailure;
+        }
+        change.run(instance);
+      } finally {
+        agreement.unlockRead(stamp);
+      }
+    });
   }
 
   @Override
@@ -264,12 +262,11 @@ public final class RocksDbStore implements KeyValueStore {
   /** Writes memtables to table files, so that the write-ahead log is no longer needed. */
   @Override
   public void flush() {
-    change(
-        instance -> {
-          long written = recovery.acknowledged().written();
-          instance.flush();
-          recovery.acknowledged().note(written, true);
-        });
+    change(instance -> {
+      long written = recovery.acknowledged().written();
+      instance.flush();
+      recovery.acknowledged().note(written, true);
+    });
   }
 
   @Override

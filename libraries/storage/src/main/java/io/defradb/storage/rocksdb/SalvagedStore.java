@@ -43,10 +43,9 @@ public final class SalvagedStore implements KeyValueStore {
     RocksDbInstance reader = instance;
     if (reader != null
         && !columns.stream()
-            .allMatch(
-                column ->
-                    reader.hasFamily(column.name())
-                        || column.access() == ColumnFamily.Access.DERIVED)) {
+            .allMatch(column ->
+                reader.hasFamily(column.name())
+                    || column.access() == ColumnFamily.Access.DERIVED)) {
       damage.add("the manifest lacks a column family");
       close();
     }

@@ -306,11 +306,10 @@ final class StoreRecovery {
   synchronized void close(Runnable unlock) {
     stop(new DefraException(ErrorCode.STORAGE_FAILED, "store is closed"));
     RocksDbInstance last = failed == null || failed.isFreed() ? current : failed;
-    last.afterFree(
-        () -> {
-          closeAcknowledged();
-          unlock.run();
-        });
+    last.afterFree(() -> {
+      closeAcknowledged();
+      unlock.run();
+    });
     last.awaitFreed();
     current.awaitFreed();
   }

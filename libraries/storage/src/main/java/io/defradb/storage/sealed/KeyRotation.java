@@ -151,11 +151,10 @@ public final class KeyRotation {
   }
 
   private synchronized void finish() {
-    store.changeKeys(
-        keys -> {
-          records.forgetFormer(keys);
-          return keys.withoutFormer();
-        });
+    store.changeKeys(keys -> {
+      records.forgetFormer(keys);
+      return keys.withoutFormer();
+    });
     column = 0;
     blockingReason = "";
     LOG.info("The store no longer needs its former encryption key");

@@ -264,14 +264,13 @@ public final class SealedStore implements KeyValueStore {
 
   /** Replaces the keys while no write runs. */
   void changeKeys(UnaryOperator<StoreKeys> change) {
-    exclusively(
-        current -> {
-          StoreKeys changed = change.apply(keys);
-          if (changed.lastEpoch() != keys.lastEpoch()) {
-            sealer = changed.newSealer();
-          }
-          keys = changed;
-        });
+    exclusively(current -> {
+      StoreKeys changed = change.apply(keys);
+      if (changed.lastEpoch() != keys.lastEpoch()) {
+        sealer = changed.newSealer();
+      }
+      keys = changed;
+    });
   }
 
   /** Runs an action while no write runs. */

@@ -140,20 +140,19 @@ class LargeWriteTest {
     var isDone = new AtomicBoolean();
     var differences = new AtomicInteger();
     var reader =
-        new Thread(
-            () -> {
-              while (!isDone.get()) {
-                try (Snapshot snapshot = store.snapshot()) {
-                  byte[] key = Numbers.key(0);
-                  byte[] one = snapshot.get(ONE, key);
-                  byte[] other = snapshot.get(OTHER, key);
-                  if ((one == null) != (other == null)
-                      || one != null && !ByteBuffer.wrap(one).equals(ByteBuffer.wrap(other))) {
-                    differences.incrementAndGet();
-                  }
-                }
+        new Thread(() -> {
+          while (!isDone.get()) {
+            try (Snapshot snapshot = store.snapshot()) {
+              byte[] key = Numbers.key(0);
+              byte[] one = snapshot.get(ONE, key);
+              byte[] other = snapshot.get(OTHER, key);
+              if ((one == null) != (other == null)
+                  || one != null && !ByteBuffer.wrap(one).equals(ByteBuffer.wrap(other))) {
+                differences.incrementAndGet();
               }
-            });
+            }
+          }
+        });
     reader.start();
     for (int round = 1; round <= 20; round++) {
       writeBoth(store, round);

@@ -145,11 +145,10 @@ class RocksDbFullDiskTest {
 
       Files.delete(ballast);
       Awaitility.await()
-          .until(
-              () -> {
-                store.recover();
-                return store.failure().isEmpty();
-              });
+          .until(() -> {
+            store.recover();
+            return store.failure().isEmpty();
+          });
 
       try (Snapshot snapshot = store.snapshot()) {
         assertThat(snapshot.get(StoreUnderKill.SCAN, run)).isEqualTo(run);

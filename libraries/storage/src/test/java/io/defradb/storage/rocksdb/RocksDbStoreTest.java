@@ -198,11 +198,10 @@ class RocksDbStoreTest extends KeyValueStoreContract {
     }
 
     await()
-        .until(
-            () -> {
-              store.recover();
-              return store.failure().isEmpty();
-            });
+        .until(() -> {
+          store.recover();
+          return store.failure().isEmpty();
+        });
 
     store.write(new WriteBatch().put(SCAN, bytes("b"), bytes("2")), Durability.OS);
     store.close();

@@ -149,10 +149,8 @@ final class ComparedNodes implements AutoCloseable {
 
   private static List<NodeResponse> events(SubscriptionCollector listening) {
     return listening.lines().stream()
-        .map(
-            it ->
-                new NodeResponse(
-                    200, it.startsWith("data: ") ? it.substring("data: ".length()) : it))
+        .map(it ->
+            new NodeResponse(200, it.startsWith("data: ") ? it.substring("data: ".length()) : it))
         .toList();
   }
 

@@ -144,13 +144,8 @@ final class GeneratedCollections {
             .filter(it -> !it.directives().contains("@default") && !it.kind().isList())
             .toList();
     return chance.some(free, 3).stream()
-        .map(
-            it ->
-                "{field: \""
-                    + it.name()
-                    + "\""
-                    + (chance.oneIn(3) ? ", direction: DESC" : "")
-                    + "}")
+        .map(it ->
+            "{field: \"" + it.name() + "\"" + (chance.oneIn(3) ? ", direction: DESC" : "") + "}")
         .collect(Collectors.joining(", ", " @index(includes: [", "])"));
   }
 

@@ -16,12 +16,11 @@ record Type(String name, List<Field> fields, List<Link> links, String directives
     return Stream.concat(
             fields.stream().map(it -> it.name() + ": " + it.kind().sdl() + it.directives()),
             links.stream()
-                .map(
-                    it ->
-                        it.name()
-                            + ": "
-                            + (it.isMany() ? "[" + it.target() + "]" : it.target())
-                            + it.directives()))
+                .map(it ->
+                    it.name()
+                        + ": "
+                        + (it.isMany() ? "[" + it.target() + "]" : it.target())
+                        + it.directives()))
         .collect(Collectors.joining("\n  ", "type " + name + directives + " {\n  ", "\n}\n"));
   }
 

@@ -124,17 +124,16 @@ final class Writes {
   GeneratedRequest several(int key) {
     return GeneratedRequest.write(
         IntStream.range(0, 2)
-            .mapToObj(
-                it -> {
-                  Type type = chance.pick(collections.types());
-                  return "m"
-                      + it
-                      + ": create_"
-                      + type.name()
-                      + "(input: "
-                      + values(type, key + it, true)
-                      + ") {_docID}";
-                })
+            .mapToObj(it -> {
+              Type type = chance.pick(collections.types());
+              return "m"
+                  + it
+                  + ": create_"
+                  + type.name()
+                  + "(input: "
+                  + values(type, key + it, true)
+                  + ") {_docID}";
+            })
             .collect(Collectors.joining(" ", "mutation {", "}")));
   }
 }

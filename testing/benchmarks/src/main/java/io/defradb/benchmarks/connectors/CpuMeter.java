@@ -25,11 +25,10 @@ final class CpuMeter {
   Map<String, Double> microsFor(long units) {
     Map<String, Double> micros = new LinkedHashMap<>();
     now()
-        .forEach(
-            (name, total) ->
-                micros.put(
-                    name,
-                    total.minus(before.getOrDefault(name, Duration.ZERO)).toNanos() / 1e3 / units));
+        .forEach((name, total) ->
+            micros.put(
+                name,
+                total.minus(before.getOrDefault(name, Duration.ZERO)).toNanos() / 1e3 / units));
     return micros;
   }
 

@@ -38,11 +38,10 @@ final class LagRun {
   void run(String what, Writer writer) throws InterruptedException {
     CpuMeter cpu = stack.cpu();
     var writing =
-        new FutureTask<Void>(
-            () -> {
-              writer.write();
-              return null;
-            });
+        new FutureTask<Void>(() -> {
+          writer.write();
+          return null;
+        });
     new Thread(writing, "paced").start();
     List<EventsProbe.Lag> lags = new ArrayList<>();
     long halfNanos = System.nanoTime();

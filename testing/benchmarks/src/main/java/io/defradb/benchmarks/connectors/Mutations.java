@@ -46,16 +46,15 @@ final class Mutations {
       for (int first = 0; first < CONNECTIONS; first++) {
         int own = first;
         ends.add(
-            connections.submit(
-                () -> {
-                  try (var connection = new HttpConnection(node.getPort())) {
-                    for (int i = own; i < count; i += CONNECTIONS) {
-                      pace.await(i);
-                      create(connection, i);
-                    }
-                  }
-                  return null;
-                }));
+            connections.submit(() -> {
+              try (var connection = new HttpConnection(node.getPort())) {
+                for (int i = own; i < count; i += CONNECTIONS) {
+                  pace.await(i);
+                  create(connection, i);
+                }
+              }
+              return null;
+            }));
       }
       for (Future<?> end : ends) {
         end.get();

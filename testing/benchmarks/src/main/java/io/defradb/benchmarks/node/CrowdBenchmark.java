@@ -82,15 +82,14 @@ public final class CrowdBenchmark {
     List<Future<?>> running = new ArrayList<>();
     for (int i = 0; i < clients; i++) {
       running.add(
-          threads.submit(
-              () -> {
-                try (var client = new CrowdClient(port, tally)) {
-                  for (long n = next.getAndIncrement(); n < requests; n = next.getAndIncrement()) {
-                    client.sendRequest(seed, n);
-                  }
-                }
-                return null;
-              }));
+          threads.submit(() -> {
+            try (var client = new CrowdClient(port, tally)) {
+              for (long n = next.getAndIncrement(); n < requests; n = next.getAndIncrement()) {
+                client.sendRequest(seed, n);
+              }
+            }
+            return null;
+          }));
     }
     for (Future<?> client : running) {
       client.get();

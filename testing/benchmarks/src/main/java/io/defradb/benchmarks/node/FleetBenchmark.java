@@ -81,10 +81,8 @@ public final class FleetBenchmark {
                 .formatted(i % SITES, i));
       }
     }
-    await(
-        () ->
-            JSON.readTree(api.graphql("{ _count(Reading: {}) }")).at("/data/_count").asInt()
-                == count);
+    await(() ->
+        JSON.readTree(api.graphql("{ _count(Reading: {}) }")).at("/data/_count").asInt() == count);
     print("a document of each device, until the hub has all", secondsSince(start), "s");
 
     start = System.nanoTime();
@@ -110,18 +108,17 @@ public final class FleetBenchmark {
 
   /** Waits until the hub shows all devices as connected, without problems, with a description. */
   private void awaitDescription(long number) throws InterruptedException, IOException {
-    await(
-        () -> {
-          int count = 0;
-          for (JsonNode member :
-              JSON.readTree(api.request("GET", "/fleet/status", "")).get("members")) {
-            if (member.get("state").asText().equals("ok")
-                && member.at("/report/description").asLong() == number) {
-              count++;
-            }
-          }
-          return count == devices.size() + 1;
-        });
+    await(() -> {
+      int count = 0;
+      for (JsonNode member :
+          JSON.readTree(api.request("GET", "/fleet/status", "")).get("members")) {
+        if (member.get("state").asText().equals("ok")
+            && member.at("/report/description").asLong() == number) {
+          count++;
+        }
+      }
+      return count == devices.size() + 1;
+    });
   }
 
   private interface Condition {

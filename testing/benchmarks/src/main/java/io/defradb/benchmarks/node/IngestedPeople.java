@@ -28,9 +28,8 @@ final class IngestedPeople {
       create(
           node,
           IntStream.range(first, first + count)
-              .mapToObj(
-                  n ->
-                      operation + n + ",\"key\":{" + key(n) + "},\"document\":{" + values(n) + "}}")
+              .mapToObj(n ->
+                  operation + n + ",\"key\":{" + key(n) + "},\"document\":{" + values(n) + "}}")
               .toList());
     }
   }

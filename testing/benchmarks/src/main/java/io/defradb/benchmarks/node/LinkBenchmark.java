@@ -106,12 +106,11 @@ public final class LinkBenchmark {
     relay.setRoundTrip(roundTrip);
     Cost local = measure(this::createBacklog);
     Cost replicated =
-        measure(
-            () -> {
-              relay.open();
-              link.awaitAcknowledged();
-              return relay.lastConnectionNanos();
-            });
+        measure(() -> {
+          relay.open();
+          link.awaitAcknowledged();
+          return relay.lastConnectionNanos();
+        });
     link.requireAtHub("{}", created);
     print(
         "%s: created %.0f/s with %.0f us of CPU time each; replicated %.0f/s with %.0f us (device)"

@@ -61,21 +61,20 @@ final class LoadGenerator {
       List<Future<Long>> parts = new ArrayList<>();
       for (int i = 0; i < connections; i++) {
         parts.add(
-            threads.submit(
-                () -> {
-                  long done = 0;
-                  try (HttpConnection connection = node.connect()) {
-                    while (System.nanoTime() < deadline) {
-                      long number = numbers.getAndIncrement();
-                      if (number >= end) {
-                        break;
-                      }
-                      operation.run(connection, number);
-                      done++;
-                    }
+            threads.submit(() -> {
+              long done = 0;
+              try (HttpConnection connection = node.connect()) {
+                while (System.nanoTime() < deadline) {
+                  long number = numbers.getAndIncrement();
+                  if (number >= end) {
+                    break;
                   }
-                  return done;
-                }));
+                  operation.run(connection, number);
+                  done++;
+                }
+              }
+              return done;
+            }));
       }
       long done = 0;
       for (Future<Long> part : parts) {

@@ -17,11 +17,10 @@ import java.util.stream.Stream;
 final class LoadedHub implements AutoCloseable {
   static final String SDL =
       Stream.of("Up", "Both", "Down")
-          .map(
-              it ->
-                  "type "
-                      + it
-                      + " @key(fields: [\"sensor\", \"number\"]) { site: String sensor: String number: Int celsius: Float }")
+          .map(it ->
+              "type "
+                  + it
+                  + " @key(fields: [\"sensor\", \"number\"]) { site: String sensor: String number: Int celsius: Float }")
           .collect(Collectors.joining(" "));
   private static final int REPORT_SECONDS = 30;
 
@@ -55,17 +54,16 @@ final class LoadedHub implements AutoCloseable {
   void ingest(String type, String site, int count) throws IOException {
     IngestedPeople.create(
         api,
-        Stream.generate(
-                () ->
-                    "{\"op\":\"upsert\",\"collection\":\""
-                        + type
-                        + "\",\"offset\":"
-                        + ++number
-                        + ",\"key\":{\"sensor\":\"a\",\"number\":"
-                        + number
-                        + "},\"document\":{\"site\":\""
-                        + site
-                        + "\",\"celsius\":20.5}}")
+        Stream.generate(() ->
+                "{\"op\":\"upsert\",\"collection\":\""
+                    + type
+                    + "\",\"offset\":"
+                    + ++number
+                    + ",\"key\":{\"sensor\":\"a\",\"number\":"
+                    + number
+                    + "},\"document\":{\"site\":\""
+                    + site
+                    + "\",\"celsius\":20.5}}")
             .limit(count)
             .toList());
   }
@@ -98,11 +96,10 @@ final class LoadedHub implements AutoCloseable {
       if (isDown) {
         ingest(type, device.site, 1);
       } else {
-        device.write(
-            () -> {
-              delays[index] = System.nanoTime() - due;
-              arrived.release();
-            });
+        device.write(() -> {
+          delays[index] = System.nanoTime() - due;
+          arrived.release();
+        });
       }
       if (!isDown && i % Math.max(1, rate * REPORT_SECONDS / devices.size()) == 0) {
         var unused = device.report();

@@ -148,15 +148,14 @@ public final class QueryBenchmark implements Callable<Integer> {
       throws IOException, InterruptedException, ExecutionException {
     var end = new CountDownLatch(1);
     var writing =
-        new FutureTask<>(
-            () -> {
-              try (HttpConnection writer = node.connect()) {
-                while (!end.await(90, TimeUnit.MILLISECONDS)) {
-                  ingest(writer, 1);
-                }
-              }
-              return true;
-            });
+        new FutureTask<>(() -> {
+          try (HttpConnection writer = node.connect()) {
+            while (!end.await(90, TimeUnit.MILLISECONDS)) {
+              ingest(writer, 1);
+            }
+          }
+          return true;
+        });
     new Thread(writing).start();
     try {
       measure(connection, " under writes");

@@ -87,11 +87,10 @@ final class ReplayDevice implements AutoCloseable {
             stream ->
                 stream
                     .readToEnd(MESSAGE_BYTES_MAX, TIMEOUT)
-                    .thenRun(
-                        () -> {
-                          stream.write(inventory().encode());
-                          stream.closeWrite();
-                        }));
+                    .thenRun(() -> {
+                      stream.write(inventory().encode());
+                      stream.closeWrite();
+                    }));
     sender =
         new BatchSender(tcp.host(), new FlowPacer(() -> FlowSettings.DEFAULT, System::nanoTime));
     report().join();
@@ -153,11 +152,10 @@ final class ReplayDevice implements AutoCloseable {
     var unused =
         new PullClient(connection)
             .changes(request)
-            .thenAccept(
-                page -> {
-                  page.parts().forEach(part -> listed.accept(part.matching().size()));
-                  follow(collectionIds, page.position(), listed);
-                });
+            .thenAccept(page -> {
+              page.parts().forEach(part -> listed.accept(part.matching().size()));
+              follow(collectionIds, page.position(), listed);
+            });
   }
 
   /**
@@ -180,16 +178,15 @@ final class ReplayDevice implements AutoCloseable {
               .toList();
       var unused =
           CompletableFuture.allOf(receipts.toArray(CompletableFuture[]::new))
-              .whenComplete(
-                  (done, failure) -> {
-                    if (failure == null
-                        && receipts.stream()
-                            .allMatch(it -> it.join().status() == Receipt.Status.STORED)) {
-                      stored(batch.size());
-                    } else {
-                      connection.loop().schedule(Duration.ofSeconds(1), this::send);
-                    }
-                  });
+              .whenComplete((done, failure) -> {
+                if (failure == null
+                    && receipts.stream()
+                        .allMatch(it -> it.join().status() == Receipt.Status.STORED)) {
+                  stored(batch.size());
+                } else {
+                  connection.loop().schedule(Duration.ofSeconds(1), this::send);
+                }
+              });
     }
   }
 

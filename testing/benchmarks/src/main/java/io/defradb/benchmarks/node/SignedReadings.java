@@ -111,11 +111,10 @@ final class SignedReadings {
     blocks.add(Objects.requireNonNull(commits.raw(cid)));
     commits
         .block(cid)
-        .ifPresent(
-            block -> {
-              Optional.ofNullable(block.signature()).ifPresent(it -> collect(commits, it, blocks));
-              block.links().forEach(link -> collect(commits, link.cid(), blocks));
-              block.heads().forEach(parent -> collect(commits, parent, blocks));
-            });
+        .ifPresent(block -> {
+          Optional.ofNullable(block.signature()).ifPresent(it -> collect(commits, it, blocks));
+          block.links().forEach(link -> collect(commits, link.cid(), blocks));
+          block.heads().forEach(parent -> collect(commits, parent, blocks));
+        });
   }
 }

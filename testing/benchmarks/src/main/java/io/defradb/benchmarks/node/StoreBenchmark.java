@@ -85,13 +85,12 @@ public final class StoreBenchmark implements Callable<Integer> {
     } finally {
       stop();
     }
-    figures.forEach(
-        (name, values) ->
-            System.out.println(
-                String.format(Locale.ROOT, "%-26s", name)
-                    + IntStream.range(0, values.length)
-                        .mapToObj(i -> String.format(Locale.ROOT, "%10.1f", values[i]))
-                        .collect(Collectors.joining())));
+    figures.forEach((name, values) ->
+        System.out.println(
+            String.format(Locale.ROOT, "%-26s", name)
+                + IntStream.range(0, values.length)
+                    .mapToObj(i -> String.format(Locale.ROOT, "%10.1f", values[i]))
+                    .collect(Collectors.joining())));
     return 0;
   }
 

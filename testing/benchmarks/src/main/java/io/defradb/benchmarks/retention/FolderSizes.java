@@ -41,19 +41,17 @@ final class FolderSizes {
   synchronized String summary() {
     List<LongSummaryStatistics> quarters =
         Stream.generate(LongSummaryStatistics::new).limit(4).toList();
-    samples.forEach(
-        (written, sizes) ->
-            quarters.get((int) (4L * written / (samples.lastKey() + 1))).combine(sizes));
+    samples.forEach((written, sizes) ->
+        quarters.get((int) (4L * written / (samples.lastKey() + 1))).combine(sizes));
     return String.format(
         Locale.ROOT,
         "at most %.1f MB; mean/maximum by quarter %s; last quarter to third %.2f",
         quarters.stream().mapToLong(LongSummaryStatistics::getMax).max().orElseThrow() / 1e6,
         quarters.stream()
-            .map(
-                each ->
-                    Math.round(each.getAverage() / 1e6)
-                        + "/"
-                        + Math.round(Math.max(0, each.getMax()) / 1e6))
+            .map(each ->
+                Math.round(each.getAverage() / 1e6)
+                    + "/"
+                    + Math.round(Math.max(0, each.getMax()) / 1e6))
             .toList(),
         quarters.get(3).getAverage() / quarters.get(2).getAverage());
   }

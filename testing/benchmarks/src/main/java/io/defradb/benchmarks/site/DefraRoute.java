@@ -100,12 +100,11 @@ final class DefraRoute implements Route {
     for (long seq = 0, end = progress(); seq < end; ) {
       JsonNode page = hub.call("GET", "/changes?include=after&limit=2000&since=" + seq, null);
       page.path("results")
-          .forEach(
-              change -> {
-                if (change.path("after").hasNonNull("n")) {
-                  numbers.add(change.path("after").path("n").asInt());
-                }
-              });
+          .forEach(change -> {
+            if (change.path("after").hasNonNull("n")) {
+              numbers.add(change.path("after").path("n").asInt());
+            }
+          });
       seq = page.path("lastSeq").asLong();
     }
     return numbers;

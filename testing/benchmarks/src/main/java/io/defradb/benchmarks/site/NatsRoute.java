@@ -55,11 +55,10 @@ final class NatsRoute implements Route {
     Route.retry(() -> leaf.jetStreamManagement().addStream(stream().subjects("plant.>").build()));
     leaf.close();
     center = Route.retry(() -> Nats.connect("nats://" + Site.CENTER + ":4222"));
-    Route.retry(
-        () ->
-            center()
-                .jetStreamManagement(JetStreamOptions.builder().domain("site").build())
-                .getStreamInfo(STREAM));
+    Route.retry(() ->
+        center()
+            .jetStreamManagement(JetStreamOptions.builder().domain("site").build())
+            .getStreamInfo(STREAM));
     Source source =
         Source.builder()
             .sourceName(STREAM)

@@ -105,11 +105,10 @@ public final class SiteBenchmark {
     print("lost: %d, doubled: %d", readings - distinct.size(), received.size() - distinct.size());
     route
         .acknowledged()
-        .ifPresent(
-            all ->
-                print(
-                    "acknowledged by the device: %d, of which lost: %d",
-                    all.size(), all.stream().filter(it -> !distinct.contains(it)).count()));
+        .ifPresent(all ->
+            print(
+                "acknowledged by the device: %d, of which lost: %d",
+                all.size(), all.stream().filter(it -> !distinct.contains(it)).count()));
   }
 
   private void publish() throws Exception {

@@ -56,10 +56,8 @@ final class CollectionOperations {
       scene.operator().expectSweep();
       scene
           .operator()
-          .watchUntil(
-              () ->
-                  assertThat(scene.stack().tables().readByJava(Dataset.CUSTOMER).byDocId())
-                      .isEmpty());
+          .watchUntil(() ->
+              assertThat(scene.stack().tables().readByJava(Dataset.CUSTOMER).byDocId()).isEmpty());
     }
     scene.schemas().define(Dataset.CUSTOMER);
   }

@@ -52,12 +52,11 @@ final class Connector {
   /** Returns when the tasks have ended, and no status of theirs is left. */
   void stop() {
     call("PUT", "/stop", "");
-    eventually(
-        () -> {
-          JsonNode status = status();
-          assertThat(status.at("/connector/state").asText()).isEqualTo("STOPPED");
-          assertThat(status.path("tasks")).isEmpty();
-        });
+    eventually(() -> {
+      JsonNode status = status();
+      assertThat(status.at("/connector/state").asText()).isEqualTo("STOPPED");
+      assertThat(status.path("tasks")).isEmpty();
+    });
   }
 
   void resume() {
@@ -107,21 +106,20 @@ final class Connector {
   /** Repeats a request while the worker starts or rebalances. An empty string is no body. */
   private JsonNode call(String method, String path, Object body) {
     List<JsonNode> result = new ArrayList<>();
-    eventually(
-        () -> {
-          HttpRequest request =
-              HttpRequest.newBuilder(URI.create(url + path))
-                  .timeout(Duration.ofMinutes(2))
-                  .header("Content-Type", "application/json")
-                  .method(
-                      method,
-                      HttpRequest.BodyPublishers.ofString(
-                          body.equals("") ? "" : JSON.writeValueAsString(body)))
-                  .build();
-          HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
-          assertThat(response.statusCode()).as("%s: %s", request, response.body()).isLessThan(300);
-          result.add(JSON.readTree(response.body()));
-        });
+    eventually(() -> {
+      HttpRequest request =
+          HttpRequest.newBuilder(URI.create(url + path))
+              .timeout(Duration.ofMinutes(2))
+              .header("Content-Type", "application/json")
+              .method(
+                  method,
+                  HttpRequest.BodyPublishers.ofString(
+                      body.equals("") ? "" : JSON.writeValueAsString(body)))
+              .build();
+      HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+      assertThat(response.statusCode()).as("%s: %s", request, response.body()).isLessThan(300);
+      result.add(JSON.readTree(response.body()));
+    });
     return result.get(0);
   }
 }

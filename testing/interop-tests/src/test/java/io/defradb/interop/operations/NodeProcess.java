@@ -86,14 +86,12 @@ final class NodeProcess implements AutoCloseable {
 
   void awaitHealth() {
     patiently()
-        .until(
-            () -> {
-              if (!process.isAlive()) {
-                throw new IllegalStateException(
-                    "The node has exited: " + programs.read("node.err"));
-              }
-              return anonymous.isHealthy();
-            });
+        .until(() -> {
+          if (!process.isAlive()) {
+            throw new IllegalStateException("The node has exited: " + programs.read("node.err"));
+          }
+          return anonymous.isHealthy();
+        });
   }
 
   /** Lets all later commands use a new root directory. */

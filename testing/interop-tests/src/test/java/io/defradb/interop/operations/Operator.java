@@ -56,12 +56,11 @@ final class Operator {
 
   /** Waits for an assertion while both connectors run. */
   void watchUntil(ThrowingRunnable assertion) {
-    eventually(
-        () -> {
-          requireRunning(stack.source());
-          requireRunning(stack.sink());
-          assertion.run();
-        });
+    eventually(() -> {
+      requireRunning(stack.source());
+      requireRunning(stack.sink());
+      assertion.run();
+    });
   }
 
   /** Waits until a task of a connector stops, and returns its stack trace. */

@@ -71,19 +71,17 @@ class PlantedRowTest {
     }
     stack.source().create(Map.of("collection.include.list", "Customer", "collection.filter", ""));
     stack.sink().create(Map.of("iceberg.control.commit.interval-ms", "10000", "tasks.max", "1"));
-    eventually(
-        () -> {
-          for (Connector connector : new Connector[] {stack.source(), stack.sink()}) {
-            connector
-                .findFailure()
-                .ifPresent(
-                    trace -> {
-                      throw new IllegalStateException(trace);
-                    });
-          }
-          assertThat(stack.tables().load(Dataset.CUSTOMER).currentSnapshot().summary())
-              .containsEntry("total-records", Integer.toString(ROWS));
-        });
+    eventually(() -> {
+      for (Connector connector : new Connector[] {stack.source(), stack.sink()}) {
+        connector
+            .findFailure()
+            .ifPresent(trace -> {
+              throw new IllegalStateException(trace);
+            });
+      }
+      assertThat(stack.tables().load(Dataset.CUSTOMER).currentSnapshot().summary())
+          .containsEntry("total-records", Integer.toString(ROWS));
+    });
     System.out.printf("%s the table has %d rows%n", Instant.now(), ROWS);
   }
 }

@@ -43,10 +43,9 @@ record Rows(Map<String, Map<String, String>> byDocId) {
     docIds.addAll(node.byDocId.keySet());
     return docIds.stream()
         .filter(it -> !Objects.equals(byDocId.get(it), node.byDocId.get(it)))
-        .map(
-            it ->
-                "%s is %s in the table, and %s at the node"
-                    .formatted(it, byDocId.get(it), node.byDocId.get(it)))
+        .map(it ->
+            "%s is %s in the table, and %s at the node"
+                .formatted(it, byDocId.get(it), node.byDocId.get(it)))
         .toList();
   }
 }

@@ -10,19 +10,18 @@ public record FullDisks(World world, Dice dice) implements Feature {
   public void act() {
     dice.any(world.running())
         .filter(any -> world.accidents.add())
-        .ifPresent(
-            member -> {
-              if (world.now().toSeconds() % 2 == 0) {
-                world.trace.note("the disk of %s is full", member);
-                member.node.disk().setFull(true);
-              } else {
-                world.trace.note("the disk of %s is full, except for its reserve", member);
-                member.node.disk().fillUpToReserve();
-              }
-              world.repairAfter(
-                  dice.upToSeconds(5),
-                  "the disk of " + member + " has space",
-                  () -> member.node.disk().setFull(false));
-            });
+        .ifPresent(member -> {
+          if (world.now().toSeconds() % 2 == 0) {
+            world.trace.note("the disk of %s is full", member);
+            member.node.disk().setFull(true);
+          } else {
+            world.trace.note("the disk of %s is full, except for its reserve", member);
+            member.node.disk().fillUpToReserve();
+          }
+          world.repairAfter(
+              dice.upToSeconds(5),
+              "the disk of " + member + " has space",
+              () -> member.node.disk().setFull(false));
+        });
   }
 }

@@ -9,18 +9,17 @@ public record Kills(World world, Dice dice) implements Feature {
   @Override
   public void act() {
     dice.any(dice.oneIn(3) ? world.runningHubs() : world.running())
-        .ifPresent(
-            member -> {
-              if (dice.oneIn(4)) {
-                world.trace.note("%s stops", member);
-                member.node.stop();
-              } else if (world.accidents.add()) {
-                world.trace.note("%s is killed", member);
-                member.kill();
-              } else {
-                return;
-              }
-              world.startAfter(dice.upToSeconds(10), member);
-            });
+        .ifPresent(member -> {
+          if (dice.oneIn(4)) {
+            world.trace.note("%s stops", member);
+            member.node.stop();
+          } else if (world.accidents.add()) {
+            world.trace.note("%s is killed", member);
+            member.kill();
+          } else {
+            return;
+          }
+          world.startAfter(dice.upToSeconds(10), member);
+        });
   }
 }

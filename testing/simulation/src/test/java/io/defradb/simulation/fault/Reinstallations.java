@@ -78,10 +78,9 @@ public record Reinstallations(World world, Dice dice) implements Feature {
         .filter(field -> !field.equals(Type.COUNT) && !field.equals(Type.LOAD))
         .filter(loser.values()::containsKey)
         .filter(field -> !Objects.equals(winner.values().get(field), loser.values().get(field)))
-        .anyMatch(
-            field ->
-                Objects.equals(winner.values().get(field), copy.values().get(field))
-                    || later.stream().anyMatch(it -> it.values().containsKey(field)));
+        .anyMatch(field ->
+            Objects.equals(winner.values().get(field), copy.values().get(field))
+                || later.stream().anyMatch(it -> it.values().containsKey(field)));
   }
 
   private static boolean isKeyed(Type type) {

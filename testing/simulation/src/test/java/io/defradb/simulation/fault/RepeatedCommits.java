@@ -32,13 +32,11 @@ public final class RepeatedCommits implements Feature {
       dice.any(
               old.stream()
                   .filter(push -> !world.setup.isFleet || receiver.hasEverApplied(push.cid())))
-          .ifPresent(
-              push -> {
-                world.trace.note(
-                    "%s repeats a commit of %s to %s",
-                    sender, Ledger.brief(push.docId()), receiver);
-                sender.node.repeat(push, receiver.node.id());
-              });
+          .ifPresent(push -> {
+            world.trace.note(
+                "%s repeats a commit of %s to %s", sender, Ledger.brief(push.docId()), receiver);
+            sender.node.repeat(push, receiver.node.id());
+          });
     }
   }
 

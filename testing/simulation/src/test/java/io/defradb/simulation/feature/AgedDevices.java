@@ -63,10 +63,9 @@ public final class AgedDevices implements Feature {
   private long countOld(Member member) {
     try (Transaction transaction = member.node.replica().database().begin(true)) {
       return transaction.catalog().activeByName(type.name).stream()
-          .flatMap(
-              it ->
-                  world.ledger.old.stream()
-                      .flatMap(docId -> transaction.commits().tip(it, docId).stream()))
+          .flatMap(it ->
+              world.ledger.old.stream()
+                  .flatMap(docId -> transaction.commits().tip(it, docId).stream()))
           .count();
     }
   }

@@ -16,20 +16,18 @@ public record Counters(World world, Dice dice) implements Feature {
     world
         .setup
         .sharedTypes()
-        .forEach(
-            type -> {
-              type.fields.put(Type.COUNT, "Int @crdt(type: pncounter)");
-              type.fields.put(Type.LOAD, "Float @crdt(type: pncounter)");
-            });
+        .forEach(type -> {
+          type.fields.put(Type.COUNT, "Int @crdt(type: pncounter)");
+          type.fields.put(Type.LOAD, "Float @crdt(type: pncounter)");
+        });
   }
 
   @Override
   public void act() {
     dice.any(world.running())
-        .ifPresent(
-            member ->
-                dice.any(Applications.writable(member).limit(dice.oneIn(2) ? 1 : Long.MAX_VALUE))
-                    .ifPresent(copy -> increment(member, copy)));
+        .ifPresent(member ->
+            dice.any(Applications.writable(member).limit(dice.oneIn(2) ? 1 : Long.MAX_VALUE))
+                .ifPresent(copy -> increment(member, copy)));
   }
 
   private void increment(Member member, Copy copy) {

@@ -9,9 +9,8 @@ public record Deletes(World world, Dice dice) implements Feature {
   @Override
   public void act() {
     dice.any(world.running())
-        .ifPresent(
-            member ->
-                dice.any(Applications.writable(member))
-                    .ifPresent(copy -> world.applications.delete(member, copy)));
+        .ifPresent(member ->
+            dice.any(Applications.writable(member))
+                .ifPresent(copy -> world.applications.delete(member, copy)));
   }
 }

@@ -29,10 +29,9 @@ public record Fetches(World world, Dice dice) implements Feature {
     Member device = dice.any(world.devices().filter(Member::isRunning)).orElse(null);
     dice.any(world.ledger.writes().stream())
         .filter(write -> device != null && device.knows(write.type(), Type.SITE))
-        .ifPresent(
-            write ->
-                world.operator.attempt(
-                    "the request", () -> request(device, write.type(), write.docId())));
+        .ifPresent(write ->
+            world.operator.attempt(
+                "the request", () -> request(device, write.type(), write.docId())));
   }
 
   private CompletionStage<?> request(Member device, Type type, DocId docId) {
@@ -52,10 +51,9 @@ public record Fetches(World world, Dice dice) implements Feature {
   private boolean isUnlisted(Member device, Type type, DocId docId) {
     return !type.flow.isDown()
         && world.ledger.writes(docId).stream()
-            .filter(
-                write ->
-                    write.author() == device
-                        || (!type.hasFlowChanged() && device.journal().has(write.cid())))
+            .filter(write ->
+                write.author() == device
+                    || (!type.hasFlowChanged() && device.journal().has(write.cid())))
             .noneMatch(write -> world.runningHubs().anyMatch(hub -> hub.holds(write)));
   }
 

@@ -29,11 +29,10 @@ public final class Filters implements Feature {
         .setup
         .sharedTypes()
         .filter(type -> !dice.oneIn(4))
-        .forEach(
-            type -> {
-              type.flow = type.flow.filtered();
-              world.trace.note("%s is filtered", type);
-            });
+        .forEach(type -> {
+          type.flow = type.flow.filtered();
+          world.trace.note("%s is filtered", type);
+        });
   }
 
   /** Changes a document that a device has had, and that is now outside its filter. */
@@ -46,10 +45,9 @@ public final class Filters implements Feature {
                   .filter(copy -> device.hasEverStored(copy.docId()))
                   .filter(copy -> !copy.type().flow.selects(device.site(), copy.site()))
                   .filter(copy -> isOutside(device, copy.docId())))
-          .flatMap(
-              copy ->
-                  world.applications.update(
-                      hub, copy, world.applications.change(hub, copy.type(), dice)))
+          .flatMap(copy ->
+              world.applications.update(
+                  hub, copy, world.applications.change(hub, copy.type(), dice)))
           .ifPresent(write -> foreign.put(write, device));
     }
   }
@@ -60,11 +58,10 @@ public final class Filters implements Feature {
 
   @Override
   public void judge(Verdict verdict) {
-    foreign.forEach(
-        (write, device) -> {
-          if (device.hasEverApplied(write.cid())) {
-            verdict.fail("a write has leaked outside the flows", "%s has %s", device, write);
-          }
-        });
+    foreign.forEach((write, device) -> {
+      if (device.hasEverApplied(write.cid())) {
+        verdict.fail("a write has leaked outside the flows", "%s has %s", device, write);
+      }
+    });
   }
 }

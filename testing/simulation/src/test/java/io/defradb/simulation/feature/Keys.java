@@ -24,13 +24,12 @@ public record Keys(World world, Dice dice) implements Feature {
   @Override
   public void act() {
     dice.any(world.running())
-        .ifPresent(
-            member -> {
-              String key = dice.oneIn(3) ? member.site() + "-shared-" + dice.below(2) : member.name;
-              for (int i = dice.below(3); i >= 0; i--) {
-                upsert(member, key);
-              }
-            });
+        .ifPresent(member -> {
+          String key = dice.oneIn(3) ? member.site() + "-shared-" + dice.below(2) : member.name;
+          for (int i = dice.below(3); i >= 0; i--) {
+            upsert(member, key);
+          }
+        });
   }
 
   private void upsert(Member member, String key) {

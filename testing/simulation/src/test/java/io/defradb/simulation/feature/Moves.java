@@ -14,9 +14,8 @@ public record Moves(World world, Dice dice) implements Feature {
   @Override
   public void act() {
     dice.any(world.running())
-        .ifPresent(
-            member ->
-                dice.any(Applications.writable(member)).ifPresent(copy -> move(member, copy)));
+        .ifPresent(member ->
+            dice.any(Applications.writable(member)).ifPresent(copy -> move(member, copy)));
   }
 
   private void move(Member member, Copy copy) {

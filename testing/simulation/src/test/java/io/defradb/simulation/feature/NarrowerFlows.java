@@ -23,12 +23,11 @@ public record NarrowerFlows(World world, Dice dice) implements Feature {
             : first;
     dice.any(world.runningHubs())
         .filter(hub -> !next.equals(before))
-        .ifPresent(
-            hub -> {
-              type.flow = next;
-              if (!world.operator.apply(hub)) {
-                type.flow = before;
-              }
-            });
+        .ifPresent(hub -> {
+          type.flow = next;
+          if (!world.operator.apply(hub)) {
+            type.flow = before;
+          }
+        });
   }
 }

@@ -225,10 +225,9 @@ public final class Source implements Feature {
 
   private static boolean isEqual(JsonNode row, Copy copy) {
     return copy.values().entrySet().stream()
-        .allMatch(
-            field ->
-                field.getValue() instanceof Number number
-                    ? row.path(field.getKey()).asDouble(Double.NaN) == number.doubleValue()
-                    : row.path(field.getKey()).asText().equals(field.getValue()));
+        .allMatch(field ->
+            field.getValue() instanceof Number number
+                ? row.path(field.getKey()).asDouble(Double.NaN) == number.doubleValue()
+                : row.path(field.getKey()).asText().equals(field.getValue()));
   }
 }

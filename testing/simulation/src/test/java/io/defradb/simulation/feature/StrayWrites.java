@@ -35,11 +35,10 @@ public record StrayWrites(World world, Dice dice) implements Feature {
                 .setup
                 .sharedTypes()
                 .filter(type -> type.key.isEmpty() && !Applications.mayWrite(device, type, site)))
-        .ifPresent(
-            type -> {
-              Map<String, Object> values = applications.fresh(device, type, dice);
-              values.put(Type.SITE, site);
-              applications.create(device, type, values);
-            });
+        .ifPresent(type -> {
+          Map<String, Object> values = applications.fresh(device, type, dice);
+          values.put(Type.SITE, site);
+          applications.create(device, type, values);
+        });
   }
 }

@@ -35,17 +35,14 @@ public record UsedDocuments(World world, Dice dice) implements Feature {
         dice.any(world.ledger.writes().stream().filter(write -> write.type() == manual));
     if (known.isEmpty()) {
       dice.any(world.runningHubs())
-          .ifPresent(
-              hub ->
-                  world.applications.create(
-                      hub, manual, world.applications.fresh(hub, manual, dice)));
+          .ifPresent(hub ->
+              world.applications.create(hub, manual, world.applications.fresh(hub, manual, dice)));
     } else {
       dice.any(world.devices().filter(it -> it.isRunning() && it.knows(manual, Type.SITE)))
-          .ifPresent(
-              device -> {
-                world.trace.note("%s reads %s", device, Ledger.brief(known.get().docId()));
-                read(device, known.get().docId());
-              });
+          .ifPresent(device -> {
+            world.trace.note("%s reads %s", device, Ledger.brief(known.get().docId()));
+            read(device, known.get().docId());
+          });
     }
   }
 
@@ -78,13 +75,11 @@ public record UsedDocuments(World world, Dice dice) implements Feature {
               hub.copies().values().stream()
                   .filter(copy -> copy.type().isOnDemand && !copy.isDeleted())
                   .filter(copy -> copy.type().flow.selects(device.site(), copy.site())))
-          .filter(
-              copy ->
-                  !world.runUntil(() -> read(device, copy.docId()) || isDeleted(device, hub, copy)))
-          .ifPresent(
-              copy -> {
-                throw new Violation("a used document does not arrive", device + " lacks " + copy);
-              });
+          .filter(copy ->
+              !world.runUntil(() -> read(device, copy.docId()) || isDeleted(device, hub, copy)))
+          .ifPresent(copy -> {
+            throw new Violation("a used document does not arrive", device + " lacks " + copy);
+          });
     }
   }
 }

@@ -31,11 +31,10 @@ public record WithoutFleet(World world, Dice dice) implements Feature {
     setup.keepHistory = setup.keepHistory == 0 ? 0 : 1 + dice.below(3);
     dice.any(world.devices().filter(Member::isRunning))
         .filter(device -> setup.areDevicesForgetting())
-        .ifPresent(
-            device -> {
-              world.trace.note("%s gets new retention policies", device);
-              world.operator.attempt("that", () -> world.operator.setRetention(device));
-            });
+        .ifPresent(device -> {
+          world.trace.note("%s gets new retention policies", device);
+          world.operator.attempt("that", () -> world.operator.setRetention(device));
+        });
   }
 
   /** Ends the devices' policies. Each device must then be able to fetch all that the hub has. */
@@ -70,12 +69,11 @@ public record WithoutFleet(World world, Dice dice) implements Feature {
   private boolean contains(Member device, Copy atHub) {
     return device
         .copy(atHub.docId())
-        .filter(
-            own ->
-                world.ledger.history(own.heads()).containsAll(atHub.heads())
-                    || (device.isSummarized(atHub.type(), atHub.docId())
-                        && atHub.heads().stream().allMatch(device.journal()::has)
-                        && lacksNoValue(own, atHub)))
+        .filter(own ->
+            world.ledger.history(own.heads()).containsAll(atHub.heads())
+                || (device.isSummarized(atHub.type(), atHub.docId())
+                    && atHub.heads().stream().allMatch(device.journal()::has)
+                    && lacksNoValue(own, atHub)))
         .isPresent();
   }
 

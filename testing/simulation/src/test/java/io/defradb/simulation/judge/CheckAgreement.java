@@ -99,10 +99,9 @@ record CheckAgreement(World world, Verdict verdict) {
     boolean isJustified =
         report.findings().stream()
                 .filter(it -> it.kind() != CheckReport.Kind.UNVERIFIED || !isExtent)
-                .filter(
-                    it ->
-                        it.kind() != CheckReport.Kind.LOST
-                            || !verdict.isKeeperAlarmAllowed(comparison.member(), it.docId()))
+                .filter(it ->
+                    it.kind() != CheckReport.Kind.LOST
+                        || !verdict.isKeeperAlarmAllowed(comparison.member(), it.docId()))
                 .allMatch(finding -> verdict.isAlarmAllowed(report.collection(), finding.docId()))
             && (report.unverified().isEmpty() || verdict.isAnyAlarmAllowed() || isExtent);
     if (!isJustified && comparison.result() != FleetCheck.Result.EQUAL) {
@@ -130,10 +129,9 @@ record CheckAgreement(World world, Verdict verdict) {
         && !author.evictedCommits(write.type(), write.docId()).contains(write.cid())
         && author.node.replication().account().entries().stream()
             .filter(entry -> entry.reason().equals(Reason.KEEPER_LOST.label()))
-            .anyMatch(
-                entry ->
-                    entry.samples().contains(write.docId().text())
-                        || entry.count() > entry.samples().size());
+            .anyMatch(entry ->
+                entry.samples().contains(write.docId().text())
+                    || entry.count() > entry.samples().size());
   }
 
   private static void requireReported(Write write, FleetCheck check) {

@@ -118,11 +118,10 @@ record Fates(World world, Statuses statuses, Verdict verdict) {
     return (world.ledger.isRetracted(write) || isDeletedSince(world, write))
         && world
             .hubs()
-            .noneMatch(
-                hub ->
-                    world.ledger.writes(write.docId()).stream()
-                        .filter(it -> write.author().hasEverApplied(it.cid()))
-                        .anyMatch(it -> hub.journal().has(it.cid())));
+            .noneMatch(hub ->
+                world.ledger.writes(write.docId()).stream()
+                    .filter(it -> write.author().hasEverApplied(it.cid()))
+                    .anyMatch(it -> hub.journal().has(it.cid())));
   }
 
   private static boolean isDeletedSince(World world, Write write) {
@@ -225,10 +224,9 @@ record Fates(World world, Statuses statuses, Verdict verdict) {
     return write.author().hasForgottenSending(write)
         || world.ledger.writes(write.docId()).stream()
             .filter(it -> it.number() < write.number())
-            .anyMatch(
-                it ->
-                    it.kind() == Write.Kind.DELETE
-                        || (it.author() == write.author() && it.cid().equals(write.cid())));
+            .anyMatch(it ->
+                it.kind() == Write.Kind.DELETE
+                    || (it.author() == write.author() && it.cid().equals(write.cid())));
   }
 
   private boolean wasDeleted(DocId docId) {
@@ -238,10 +236,9 @@ record Fates(World world, Statuses statuses, Verdict verdict) {
   /** Returns whether a node has deleted the document without knowing of the write. */
   private boolean meetsDelete(Write write) {
     return world.ledger.writes(write.docId()).stream()
-        .anyMatch(
-            other ->
-                other != write
-                    && other.kind() == Write.Kind.DELETE
-                    && !world.ledger.follows(other, write));
+        .anyMatch(other ->
+            other != write
+                && other.kind() == Write.Kind.DELETE
+                && !world.ledger.follows(other, write));
   }
 }

@@ -108,9 +108,8 @@ final class StatusWatch {
         .filter(write -> hub.journal().arrival(write.cid()).compareTo(limit) < 0)
         .filter(write -> hub.copy(write.docId()).filter(copy -> !copy.isDeleted()).isPresent())
         .filter(write -> !isErased(write))
-        .filter(
-            write ->
-                world.ledger.sites(write.docId()).stream()
-                    .allMatch(site -> write.type().flow.selects(device.site(), site)));
+        .filter(write ->
+            world.ledger.sites(write.docId()).stream()
+                .allMatch(site -> write.type().flow.selects(device.site(), site)));
   }
 }

@@ -37,22 +37,20 @@ public record Statuses(World world) {
   public boolean mentions(String word) {
     return world
         .hubs()
-        .allMatch(
-            hub ->
-                hub.fleet().status().orElseThrow().members().stream()
-                    .flatMap(Statuses::texts)
-                    .anyMatch(text -> text.contains(word)));
+        .allMatch(hub ->
+            hub.fleet().status().orElseThrow().members().stream()
+                .flatMap(Statuses::texts)
+                .anyMatch(text -> text.contains(word)));
   }
 
   /** Returns whether every hub shows a problem of a member with a document. */
   boolean hasProblem(Member member, DocId docId) {
     return world
         .hubs()
-        .allMatch(
-            hub ->
-                world.operator.row(hub, member).map(MemberStatus::report).stream()
-                    .flatMap(report -> report.problems().stream())
-                    .anyMatch(problem -> problem.contains(docId.text())));
+        .allMatch(hub ->
+            world.operator.row(hub, member).map(MemberStatus::report).stream()
+                .flatMap(report -> report.problems().stream())
+                .anyMatch(problem -> problem.contains(docId.text())));
   }
 
   private static Stream<String> texts(MemberStatus row) {
@@ -178,11 +176,10 @@ public record Statuses(World world) {
         || world
             .members()
             .filter(it -> it.isHub)
-            .anyMatch(
-                hub ->
-                    hub.wasRestoredSince(commit.time())
-                        || !hub.journal().has(commit.cid())
-                        || hub.journal().arrival(commit.cid()).compareTo(commit.time()) >= 0);
+            .anyMatch(hub ->
+                hub.wasRestoredSince(commit.time())
+                    || !hub.journal().has(commit.cid())
+                    || hub.journal().arrival(commit.cid()).compareTo(commit.time()) >= 0);
   }
 
   /** A hub cannot know whether a revoked member's last reported backlog has arrived after all. */

@@ -253,18 +253,12 @@ final class TableJudge {
             row);
       }
     }
-    rows.forEach(
-        (docId, row) -> {
-          if (!expected.containsKey(docId) && !mayStay(hub, docId, row)) {
-            verdict.fail(
-                "a table has a surplus row",
-                "%s hides or lacks %s %s %s",
-                hub,
-                collection,
-                docId,
-                row);
-          }
-        });
+    rows.forEach((docId, row) -> {
+      if (!expected.containsKey(docId) && !mayStay(hub, docId, row)) {
+        verdict.fail(
+            "a table has a surplus row", "%s hides or lacks %s %s %s", hub, collection, docId, row);
+      }
+    });
     requireErased(hub, verdict);
   }
 
@@ -305,8 +299,7 @@ final class TableJudge {
         .filter(any -> !erased.isEmpty())
         .map(Warehouse::docIdsInFiles)
         .filter(found -> !Collections.disjoint(found, erased))
-        .ifPresent(
-            any ->
-                verdict.fail("an erased value stays in a table", "%s of %s", erased, collection));
+        .ifPresent(any ->
+            verdict.fail("an erased value stays in a table", "%s of %s", erased, collection));
   }
 }

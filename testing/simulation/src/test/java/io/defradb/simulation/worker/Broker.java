@@ -104,16 +104,15 @@ public final class Broker {
 
   private ListOffsetsResult listOffsets(Map<?, ?> request) {
     Map<TopicPartition, KafkaFuture<ListOffsetsResultInfo>> found = new HashMap<>();
-    request.forEach(
-        (key, which) -> {
-          var partition = (TopicPartition) key;
-          long end = topic(partition.topic()).end(partition.partition());
-          // A search by time gets the first offset, from which its caller reads the records.
-          long offset = which instanceof OffsetSpec.LatestSpec ? end : 0;
-          found.put(
-              partition,
-              KafkaFuture.completedFuture(new ListOffsetsResultInfo(offset, 0, Optional.empty())));
-        });
+    request.forEach((key, which) -> {
+      var partition = (TopicPartition) key;
+      long end = topic(partition.topic()).end(partition.partition());
+      // A search by time gets the first offset, from which its caller reads the records.
+      long offset = which instanceof OffsetSpec.LatestSpec ? end : 0;
+      found.put(
+          partition,
+          KafkaFuture.completedFuture(new ListOffsetsResultInfo(offset, 0, Optional.empty())));
+    });
     return new ListOffsetsResult(found);
   }
 }

@@ -98,13 +98,12 @@ final class HubApi implements QuerySupervisor {
     Endpoint endpoint =
         endpoints.stream()
             .filter(it -> it.operation().method().name().equals(request.method()))
-            .filter(
-                it ->
-                    it.operation()
-                        .fullPath()
-                        .replace("{name}", name)
-                        .replace("{otherFeedId}", name)
-                        .equals(path))
+            .filter(it ->
+                it.operation()
+                    .fullPath()
+                    .replace("{name}", name)
+                    .replace("{otherFeedId}", name)
+                    .equals(path))
             .findFirst()
             .orElseThrow(() -> new IllegalStateException("no endpoint for " + request));
     Map<String, List<String>> query = new QueryStringDecoder(request.uri()).parameters();

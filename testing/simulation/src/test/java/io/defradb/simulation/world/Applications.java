@@ -184,10 +184,8 @@ public final class Applications {
     return member.isHub
         || (member.isActive()
             && type.allFlows()
-                .allMatch(
-                    flow ->
-                        flow.isUp()
-                            && member.sites.stream().allMatch(own -> flow.selects(own, site))));
+                .allMatch(flow ->
+                    flow.isUp() && member.sites.stream().allMatch(own -> flow.selects(own, site))));
   }
 
   private static Cid head(Member member, DocId docId) {

@@ -117,11 +117,10 @@ public final class Ledger {
   public boolean isRetracted(Write write) {
     return erasers.getOrDefault(write.docId(), Set.of()).contains(write.author())
         || writes(write.docId()).stream()
-            .anyMatch(
-                it ->
-                    it.kind() == Write.Kind.DELETE
-                        && it.author() == write.author()
-                        && it.number() >= write.number());
+            .anyMatch(it ->
+                it.kind() == Write.Kind.DELETE
+                    && it.author() == write.author()
+                    && it.number() >= write.number());
   }
 
   /** Returns every site that a document has had on some node. */

@@ -34,12 +34,11 @@ public final class TakenByRestores {
   void noteRestore(Journal before, Journal after, Duration time) {
     count++;
     entries.addAll(shown);
-    own.forEach(
-        (cid, docId) -> {
-          if (before.has(cid) && !after.has(cid)) {
-            commits.add(new Commit(cid, docId, time));
-          }
-        });
+    own.forEach((cid, docId) -> {
+      if (before.has(cid) && !after.has(cid)) {
+        commits.add(new Commit(cid, docId, time));
+      }
+    });
   }
 
   public int countRestores() {

@@ -223,13 +223,8 @@ final class HubHistory {
   private static List<String> texts(Map<String, JsonNode> documents) {
     return documents.values().stream()
         .filter(JsonNode::isObject)
-        .map(
-            row ->
-                row.path("id").asText()
-                    + " "
-                    + row.path("value")
-                    + " "
-                    + row.path("count").asLong())
+        .map(row ->
+            row.path("id").asText() + " " + row.path("value") + " " + row.path("count").asLong())
         .sorted()
         .toList();
   }

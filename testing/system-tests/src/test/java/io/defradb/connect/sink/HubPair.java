@@ -111,9 +111,8 @@ final class HubPair implements AutoCloseable {
     ObjectNode body = JsonNodeFactory.instance.objectNode().put("Collection", collection);
     body.set("Info", hub(from).client().call("GET", "/p2p/info", null));
     ArrayNode documents = body.putArray("Documents");
-    heads.forEach(
-        (docId, cids) ->
-            cids.forEach(documents.addObject().put("DocID", docId).putArray("Heads")::add));
+    heads.forEach((docId, cids) ->
+        cids.forEach(documents.addObject().put("DocID", docId).putArray("Heads")::add));
     if (!heads.isEmpty()) {
       assertThat(post(1 - from, "/p2p/documents/fetch", body.toString()).findValuesAsText("Error"))
           .allMatch(String::isEmpty);

@@ -61,10 +61,8 @@ class HubSwitchTest {
   void givenAFloatCounter_whenAnIncrementMustCountOnce_thenItIsRejected()
       throws InterruptedException {
     hubs.hub(0).client().addSchema("type Sum { id: String sum: Float @crdt(type: pncounter) }");
-    assertThatThrownBy(
-            () ->
-                hubs.post(
-                    0, "/ingest", batch("Sum", 0, "'recordId':'0','increments':{'sum':1.5}", "")))
+    assertThatThrownBy(() ->
+            hubs.post(0, "/ingest", batch("Sum", 0, "'recordId':'0','increments':{'sum':1.5}", "")))
         .hasMessageContaining("the counter is not an Int");
   }
 

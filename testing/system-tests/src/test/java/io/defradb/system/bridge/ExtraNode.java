@@ -85,11 +85,8 @@ final class ExtraNode implements AutoCloseable {
 
   /** Returns a client with another identity. */
   DefraClient client(Map<NodeSetting, String> asking) {
-    return NodeConnectionConfig.of(
-            setting ->
-                setting == NodeSetting.URL
-                    ? url()
-                    : asking.getOrDefault(setting, setting.initial()))
+    return NodeConnectionConfig.of(setting ->
+            setting == NodeSetting.URL ? url() : asking.getOrDefault(setting, setting.initial()))
         .client(InstantSource.system());
   }
 

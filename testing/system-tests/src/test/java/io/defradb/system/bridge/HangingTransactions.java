@@ -89,10 +89,9 @@ final class HangingTransactions implements AutoCloseable {
   private List<AbortTransactionSpec> look() throws Exception {
     Set<Long> atWork =
         transactions().stream()
-            .filter(
-                transaction ->
-                    transaction.state() == TransactionState.ONGOING
-                        || ENDING.contains(transaction.state()))
+            .filter(transaction ->
+                transaction.state() == TransactionState.ONGOING
+                    || ENDING.contains(transaction.state()))
             .map(TransactionListing::producerId)
             .collect(Collectors.toSet());
     List<AbortTransactionSpec> open = new ArrayList<>();
@@ -100,19 +99,17 @@ final class HangingTransactions implements AutoCloseable {
         .describeProducers(partitions())
         .all()
         .get()
-        .forEach(
-            (partition, state) ->
-                state.activeProducers().stream()
-                    .filter(producer -> producer.currentTransactionStartOffset().isPresent())
-                    .filter(producer -> !atWork.contains(producer.producerId()))
-                    .map(
-                        producer ->
-                            new AbortTransactionSpec(
-                                partition,
-                                producer.producerId(),
-                                (short) producer.producerEpoch(),
-                                producer.coordinatorEpoch().orElse(0)))
-                    .forEach(open::add));
+        .forEach((partition, state) ->
+            state.activeProducers().stream()
+                .filter(producer -> producer.currentTransactionStartOffset().isPresent())
+                .filter(producer -> !atWork.contains(producer.producerId()))
+                .map(producer ->
+                    new AbortTransactionSpec(
+                        partition,
+                        producer.producerId(),
+                        (short) producer.producerEpoch(),
+                        producer.coordinatorEpoch().orElse(0)))
+                .forEach(open::add));
     return open;
   }
 
@@ -123,13 +120,11 @@ final class HangingTransactions implements AutoCloseable {
         .describeTopics(topics)
         .allTopicNames()
         .get()
-        .forEach(
-            (name, topic) ->
-                topic
-                    .partitions()
-                    .forEach(
-                        partition ->
-                            partitions.add(new TopicPartition(name, partition.partition()))));
+        .forEach((name, topic) ->
+            topic
+                .partitions()
+                .forEach(
+                    partition -> partitions.add(new TopicPartition(name, partition.partition()))));
     return partitions;
   }
 

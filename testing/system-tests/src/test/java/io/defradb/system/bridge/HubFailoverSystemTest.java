@@ -133,11 +133,9 @@ class HubFailoverSystemTest {
     await().atMost(PATIENCE).untilAsserted(() -> assertThat(documents(hub)).isEqualTo(expected()));
     await()
         .atMost(PATIENCE)
-        .untilAsserted(
-            () ->
-                assertThat(
-                        latest(events.read(1, PATIENCE).stream().map(Topic.Event::after).toList()))
-                    .isEqualTo(expected()));
+        .untilAsserted(() ->
+            assertThat(latest(events.read(1, PATIENCE).stream().map(Topic.Event::after).toList()))
+                .isEqualTo(expected()));
   }
 
   /**
@@ -146,22 +144,21 @@ class HubFailoverSystemTest {
   private static void awaitInStep(OwnNode a, OwnNode b, String sink) {
     await()
         .atMost(PATIENCE)
-        .untilAsserted(
-            () -> {
-              assertThat(b.client.call("GET", "/p2p/digest", null))
-                  .isEqualTo(a.client.call("GET", "/p2p/digest", null));
-              JsonNode ofA = a.client.ingestPositions(sink);
-              JsonNode ofB = b.client.ingestPositions(sink);
-              assertThat(ofB.findValues("offset")).isEqualTo(ofA.findValues("offset"));
-              assertThat(ofA.findValues("takeover")).isEmpty();
-              assertThat(ofB.findValues("takeover")).isEmpty();
-              assertThat(
-                      b.client
-                          .call("GET", "/changes/marks/" + ofA.path("feedId").asText(), null)
-                          .at("/marks/Visit")
-                          .findValuesAsText("seq"))
-                  .contains(b.client.changesInfo().path("newestSeq").asText());
-            });
+        .untilAsserted(() -> {
+          assertThat(b.client.call("GET", "/p2p/digest", null))
+              .isEqualTo(a.client.call("GET", "/p2p/digest", null));
+          JsonNode ofA = a.client.ingestPositions(sink);
+          JsonNode ofB = b.client.ingestPositions(sink);
+          assertThat(ofB.findValues("offset")).isEqualTo(ofA.findValues("offset"));
+          assertThat(ofA.findValues("takeover")).isEmpty();
+          assertThat(ofB.findValues("takeover")).isEmpty();
+          assertThat(
+                  b.client
+                      .call("GET", "/changes/marks/" + ofA.path("feedId").asText(), null)
+                      .at("/marks/Visit")
+                      .findValuesAsText("seq"))
+              .contains(b.client.changesInfo().path("newestSeq").asText());
+        });
   }
 
   private static Map<String, String> documents(OwnNode hub) throws InterruptedException {
@@ -170,10 +167,8 @@ class HubFailoverSystemTest {
 
   private static Map<String, String> latest(Iterable<JsonNode> rows) {
     Map<String, String> latest = new TreeMap<>();
-    rows.forEach(
-        row ->
-            latest.put(
-                row.path("id").asText(), row.path("name").asText() + " " + row.path("visits")));
+    rows.forEach(row ->
+        latest.put(row.path("id").asText(), row.path("name").asText() + " " + row.path("visits")));
     return latest;
   }
 }

@@ -51,12 +51,11 @@ class HubGroupsSystemTest {
         cluster.changeConnector(source, Map.of("tasks.max", "2"));
         await()
             .atMost(PATIENCE)
-            .until(
-                () ->
-                    cluster
-                        .connect
-                        .call("GET", "/connectors/" + source + "/status", "")
-                        .contains("\"id\":1"));
+            .until(() ->
+                cluster
+                    .connect
+                    .call("GET", "/connectors/" + source + "/status", "")
+                    .contains("\"id\":1"));
         create(cluster.node, site, "third");
         create(north.client(), site, "further north");
         assertThat(names(topic, 5))

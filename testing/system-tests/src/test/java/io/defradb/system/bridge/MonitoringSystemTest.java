@@ -134,27 +134,23 @@ class MonitoringSystemTest {
       Set<String> used = new TreeSet<>(names(expressions(home)));
       await()
           .atMost(PATIENCE)
-          .untilAsserted(
-              () -> {
-                Set<String> shown = new TreeSet<>(shown(edge.url() + "/metrics"));
-                shown.addAll(
-                    shown(hub.url() + "/metrics")); // the source registers its metrics there
-                shown.addAll(shown("http://127.0.0.1:" + port + "/metrics"));
-                assertThat(shown).containsAll(used);
-              });
+          .untilAsserted(() -> {
+            Set<String> shown = new TreeSet<>(shown(edge.url() + "/metrics"));
+            shown.addAll(shown(hub.url() + "/metrics")); // the source registers its metrics there
+            shown.addAll(shown("http://127.0.0.1:" + port + "/metrics"));
+            assertThat(shown).containsAll(used);
+          });
       await()
           .atMost(PATIENCE)
-          .untilAsserted(
-              () ->
-                  assertThat(page("http://127.0.0.1:" + port + "/metrics"))
-                      .containsPattern(
-                          "defradb_connector_sink_total_number_of_records_stored"
-                              + "\\{connector=\"[^\"]+\",task=\"0\",?} 20.0"));
+          .untilAsserted(() ->
+              assertThat(page("http://127.0.0.1:" + port + "/metrics"))
+                  .containsPattern(
+                      "defradb_connector_sink_total_number_of_records_stored"
+                          + "\\{connector=\"[^\"]+\",task=\"0\",?} 20.0"));
       await()
           .atMost(PATIENCE)
-          .untilAsserted(
-              () ->
-                  assertThat(pluginMetric(jmxPort, "records-stored-total")).containsExactly(20.0));
+          .untilAsserted(() ->
+              assertThat(pluginMetric(jmxPort, "records-stored-total")).containsExactly(20.0));
       await()
           .atMost(PATIENCE)
           .untilAsserted(

@@ -62,10 +62,9 @@ class PluginFolderTest {
       String settings = module.replace("connect-", "settings-") + ".md";
       assertThat(text(file, top + "/doc/connect/" + settings)).contains("| key |");
       assertThat(jars)
-          .noneMatch(
-              name ->
-                  Stream.of("kafka", "connect-api", "connect-json", "slf4j", "logback", "rocksdb")
-                      .anyMatch(name.toLowerCase(Locale.ROOT)::startsWith));
+          .noneMatch(name ->
+              Stream.of("kafka", "connect-api", "connect-json", "slf4j", "logback", "rocksdb")
+                  .anyMatch(name.toLowerCase(Locale.ROOT)::startsWith));
       JsonNode manifest = json(file, top + "/manifest.json");
       assertThat(top)
           .isEqualTo(

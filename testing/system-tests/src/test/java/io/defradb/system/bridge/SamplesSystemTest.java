@@ -42,16 +42,14 @@ class SamplesSystemTest {
       await()
           .atMost(PATIENCE)
           .ignoreExceptions()
-          .untilAsserted(
-              () ->
-                  assertThat(
-                          testCluster
-                              .node
-                              .graphql("{ Customer(order: {id: ASC}) { id name due } }", Map.of())
-                              .path("Customer"))
-                      .extracting(
-                          row -> row.get("id") + " " + row.get("name") + " " + row.get("due"))
-                      .containsExactly("1 \"Anna\" \"19.99\"", "3 null null"));
+          .untilAsserted(() ->
+              assertThat(
+                      testCluster
+                          .node
+                          .graphql("{ Customer(order: {id: ASC}) { id name due } }", Map.of())
+                          .path("Customer"))
+                  .extracting(row -> row.get("id") + " " + row.get("name") + " " + row.get("due"))
+                  .containsExactly("1 \"Anna\" \"19.99\"", "3 null null"));
     } finally {
       testCluster.connect.call("DELETE", "/connectors/" + sample.get("name"), "");
     }

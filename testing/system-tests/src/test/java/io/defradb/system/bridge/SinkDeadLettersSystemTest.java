@@ -80,27 +80,24 @@ class SinkDeadLettersSystemTest {
             Long.valueOf(letter.headers().get("__connect.errors.offset")), letter.headers());
       }
       assertThat(letters.keySet()).isEqualTo(stages.keySet());
-      letters.forEach(
-          (at, headers) -> {
-            assertThat(headers).containsEntry("__connect.errors.stage", stages.get(at));
-            assertThat(
-                    headers.get("__connect.errors.exception.message")
-                        + headers.get("__connect.errors.exception.stacktrace"))
-                .as("letter of offset %s", at)
-                .contains(reasons.get(at));
-          });
+      letters.forEach((at, headers) -> {
+        assertThat(headers).containsEntry("__connect.errors.stage", stages.get(at));
+        assertThat(
+                headers.get("__connect.errors.exception.message")
+                    + headers.get("__connect.errors.exception.stacktrace"))
+            .as("letter of offset %s", at)
+            .contains(reasons.get(at));
+      });
       await()
           .atMost(PATIENCE)
           .untilAsserted(() -> assertThat(testCluster.documents(collection, "id")).hasSize(41));
       long end = offset;
       await()
           .atMost(PATIENCE)
-          .untilAsserted(
-              () ->
-                  assertThat(
-                          testCluster.connect.call("GET", "/connectors/" + sink + "/offsets", ""))
-                      .as("no lag stays behind a dead letter")
-                      .contains("\"kafka_offset\":" + end));
+          .untilAsserted(() ->
+              assertThat(testCluster.connect.call("GET", "/connectors/" + sink + "/offsets", ""))
+                  .as("no lag stays behind a dead letter")
+                  .contains("\"kafka_offset\":" + end));
     }
   }
 
@@ -136,10 +133,8 @@ class SinkDeadLettersSystemTest {
       assertThat(dropped).isEqualTo(doubled);
       await()
           .atMost(PATIENCE)
-          .untilAsserted(
-              () ->
-                  assertThat(testCluster.documents(collection, "id"))
-                      .hasSize(300 - doubled.size()));
+          .untilAsserted(() ->
+              assertThat(testCluster.documents(collection, "id")).hasSize(300 - doubled.size()));
       Map<Long, Long> documents =
           testCluster
               .node

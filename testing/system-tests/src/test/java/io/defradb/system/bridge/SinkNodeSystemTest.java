@@ -61,13 +61,12 @@ class SinkNodeSystemTest {
       testCluster.connect.put(sink, settings);
       await()
           .atMost(PATIENCE)
-          .untilAsserted(
-              () ->
-                  assertThat(failure(sink))
-                      .contains("has nothing of " + topic.name() + "-0")
-                      .contains("delivered it up to offset 3")
-                      .contains("records from 0 on")
-                      .contains("defradb.node.change.mode=replay"));
+          .untilAsserted(() ->
+              assertThat(failure(sink))
+                  .contains("has nothing of " + topic.name() + "-0")
+                  .contains("delivered it up to offset 3")
+                  .contains("records from 0 on")
+                  .contains("defradb.node.change.mode=replay"));
       assertThat(visits(second)).isEmpty();
 
       settings.put("defradb.node.change.mode", "replay");
@@ -137,19 +136,17 @@ class SinkNodeSystemTest {
       await()
           .during(Duration.ofSeconds(10))
           .atMost(PATIENCE)
-          .untilAsserted(
-              () -> {
-                assertThat(members(sink)).isEqualTo(members);
-                assertThat(testCluster.connect.isRunning(sink)).isTrue();
-              });
+          .untilAsserted(() -> {
+            assertThat(members(sink)).isEqualTo(members);
+            assertThat(testCluster.connect.isRunning(sink)).isTrue();
+          });
       node.start();
       await()
           .atMost(PATIENCE)
           .ignoreExceptions()
-          .untilAsserted(
-              () ->
-                  assertThat(visits(node).values().stream().mapToLong(Long::longValue).sum())
-                      .isEqualTo(501));
+          .untilAsserted(() ->
+              assertThat(visits(node).values().stream().mapToLong(Long::longValue).sum())
+                  .isEqualTo(501));
       assertThat(members(sink)).as("no rebalance").isEqualTo(members);
     }
   }
@@ -344,12 +341,9 @@ class SinkNodeSystemTest {
   private static void awaitCommitted(String sink, long offset) {
     await()
         .atMost(PATIENCE)
-        .until(
-            () ->
-                json("/connectors/" + sink + "/offsets")
-                        .at("/offsets/0/offset/kafka_offset")
-                        .asLong()
-                    == offset);
+        .until(() ->
+            json("/connectors/" + sink + "/offsets").at("/offsets/0/offset/kafka_offset").asLong()
+                == offset);
   }
 
   private static String failure(String sink) throws Exception {

@@ -162,10 +162,9 @@ class SinkRecordsSystemTest {
       await()
           .atMost(PATIENCE)
           .ignoreExceptions()
-          .untilAsserted(
-              () ->
-                  assertThat(testCluster.documents(growing, "name born"))
-                      .hasToString("[{\"born\":\"2026-01-02T00:00:00Z\",\"name\":\"Anna\"}]"));
+          .untilAsserted(() ->
+              assertThat(testCluster.documents(growing, "name born"))
+                  .hasToString("[{\"born\":\"2026-01-02T00:00:00Z\",\"name\":\"Anna\"}]"));
       List<Topic.Letter> letters = dead.letters(1, PATIENCE);
       assertThat(letters).hasSize(1);
       assertThat(letters.get(0).headers().get("__connect.errors.exception.message"))
@@ -223,12 +222,10 @@ class SinkRecordsSystemTest {
       write(orderTopic, "o2", new Struct(orders).put("buyer_country", "NL").put("buyer_no", 1));
       await()
           .atMost(PATIENCE)
-          .untilAsserted(
-              () ->
-                  assertThat(
-                          testCluster.documents(customer, "name orders(order: {id: ASC}) { id }"))
-                      .hasToString(
-                          "[{\"name\":\"Ann\",\"orders\":[{\"id\":\"o1\"},{\"id\":\"o2\"}]}]"));
+          .untilAsserted(() ->
+              assertThat(testCluster.documents(customer, "name orders(order: {id: ASC}) { id }"))
+                  .hasToString(
+                      "[{\"name\":\"Ann\",\"orders\":[{\"id\":\"o1\"},{\"id\":\"o2\"}]}]"));
     }
   }
 

@@ -65,11 +65,9 @@ class SinkRestoreSystemTest {
       awaitExpected(node, "Visit");
       await()
           .atMost(PATIENCE)
-          .untilAsserted(
-              () ->
-                  assertThat(
-                          testCluster.connect.call("GET", "/connectors/" + guarded + "/status", ""))
-                      .contains("FAILED", "crdt.increment.accepted.restore=" + feedId));
+          .untilAsserted(() ->
+              assertThat(testCluster.connect.call("GET", "/connectors/" + guarded + "/status", ""))
+                  .contains("FAILED", "crdt.increment.accepted.restore=" + feedId));
     }
   }
 

@@ -160,10 +160,9 @@ class SinkSettingsSystemTest {
       awaitRows(inserted, "name", Map.of("a", "first"));
       assertThat(unknown.letters(2, PATIENCE))
           .hasSize(2)
-          .allSatisfy(
-              letter ->
-                  assertThat(letter.headers().get("__connect.errors.exception.message"))
-                      .contains("DOCUMENT_NOT_FOUND"));
+          .allSatisfy(letter ->
+              assertThat(letter.headers().get("__connect.errors.exception.message"))
+                  .contains("DOCUMENT_NOT_FOUND"));
     }
   }
 
@@ -192,12 +191,11 @@ class SinkSettingsSystemTest {
       awaitRows(byValue, "name", Map.of("a", "second"));
       await()
           .atMost(PATIENCE)
-          .untilAsserted(
-              () ->
-                  assertThat(rows("{ " + byPlace + " { t p o name } }", byPlace))
-                      .containsExactlyInAnyOrder(
-                          "{\"name\":\"first\",\"o\":0,\"p\":0,\"t\":\"" + topic.name() + "\"}",
-                          "{\"name\":\"second\",\"o\":1,\"p\":0,\"t\":\"" + topic.name() + "\"}"));
+          .untilAsserted(() ->
+              assertThat(rows("{ " + byPlace + " { t p o name } }", byPlace))
+                  .containsExactlyInAnyOrder(
+                      "{\"name\":\"first\",\"o\":0,\"p\":0,\"t\":\"" + topic.name() + "\"}",
+                      "{\"name\":\"second\",\"o\":1,\"p\":0,\"t\":\"" + topic.name() + "\"}"));
     }
   }
 
@@ -372,10 +370,9 @@ class SinkSettingsSystemTest {
       customers.flush();
       await()
           .atMost(PATIENCE)
-          .untilAsserted(
-              () ->
-                  assertThat(rows("{ " + customer + " { name orders { what } } }", customer))
-                      .containsExactly("{\"name\":\"Ann\",\"orders\":[{\"what\":\"tea\"}]}"));
+          .untilAsserted(() ->
+              assertThat(rows("{ " + customer + " { name orders { what } } }", customer))
+                  .containsExactly("{\"name\":\"Ann\",\"orders\":[{\"what\":\"tea\"}]}"));
     }
   }
 
@@ -400,17 +397,15 @@ class SinkSettingsSystemTest {
       await()
           .atMost(PATIENCE)
           .ignoreExceptions()
-          .untilAsserted(
-              () ->
-                  assertThat(
-                          rows(
-                              "{ " + collection + " { id name n tags where generation } }",
-                              collection))
-                      .containsExactlyInAnyOrder(
-                          "{\"generation\":1,\"id\":\"a\",\"n\":null,\"name\":\"again\","
-                              + "\"tags\":null,\"where\":null}",
-                          "{\"generation\":null,\"id\":\"b\",\"n\":null,\"name\":\"second\","
-                              + "\"tags\":[\"x\",\"y\"],\"where\":{\"x\":1}}"));
+          .untilAsserted(() ->
+              assertThat(
+                      rows(
+                          "{ " + collection + " { id name n tags where generation } }", collection))
+                  .containsExactlyInAnyOrder(
+                      "{\"generation\":1,\"id\":\"a\",\"n\":null,\"name\":\"again\","
+                          + "\"tags\":null,\"where\":null}",
+                      "{\"generation\":null,\"id\":\"b\",\"n\":null,\"name\":\"second\","
+                          + "\"tags\":[\"x\",\"y\"],\"where\":{\"x\":1}}"));
     }
   }
 
@@ -445,15 +440,14 @@ class SinkSettingsSystemTest {
       String group = "connect-" + sink;
       await() // a consumer that requests a deleted topic would create it again
           .atMost(PATIENCE)
-          .until(
-              () ->
-                  admin
-                      .describeConsumerGroups(List.of(group))
-                      .all()
-                      .get(60, TimeUnit.SECONDS)
-                      .get(group)
-                      .members()
-                      .isEmpty());
+          .until(() ->
+              admin
+                  .describeConsumerGroups(List.of(group))
+                  .all()
+                  .get(60, TimeUnit.SECONDS)
+                  .get(group)
+                  .members()
+                  .isEmpty());
       admin.deleteTopics(List.of(name)).all().get(60, TimeUnit.SECONDS);
       await()
           .atMost(PATIENCE)
@@ -610,12 +604,11 @@ class SinkSettingsSystemTest {
     testCluster.connect.call("PUT", "/connectors/" + sink + "/stop", "");
     await()
         .atMost(PATIENCE)
-        .until(
-            () ->
-                testCluster
-                    .connect
-                    .call("GET", "/connectors/" + sink + "/status", "")
-                    .contains("STOPPED"));
+        .until(() ->
+            testCluster
+                .connect
+                .call("GET", "/connectors/" + sink + "/status", "")
+                .contains("STOPPED"));
   }
 
   private static String failure(String sink) throws Exception {
@@ -638,14 +631,13 @@ class SinkSettingsSystemTest {
   private static void awaitRows(String collection, String field, Map<String, String> expected) {
     await()
         .atMost(PATIENCE)
-        .untilAsserted(
-            () -> {
-              Map<String, String> values = new TreeMap<>();
-              testCluster
-                  .documents(collection, "id " + field)
-                  .forEach(row -> values.put(row.path("id").asText(), row.path(field).asText()));
-              assertThat(values).isEqualTo(new TreeMap<>(expected));
-            });
+        .untilAsserted(() -> {
+          Map<String, String> values = new TreeMap<>();
+          testCluster
+              .documents(collection, "id " + field)
+              .forEach(row -> values.put(row.path("id").asText(), row.path(field).asText()));
+          assertThat(values).isEqualTo(new TreeMap<>(expected));
+        });
   }
 
   private static List<String> rows(String query, String collection) throws Exception {
@@ -671,15 +663,14 @@ class SinkSettingsSystemTest {
 
   private static void collect(JsonNode node, StringBuilder text) {
     node.properties()
-        .forEach(
-            member -> {
-              if (member.getKey().equals("block") && member.getValue().isTextual()) {
-                text.append(
-                    new String(
-                        Base64.getDecoder().decode(member.getValue().asText()),
-                        StandardCharsets.ISO_8859_1));
-              }
-            });
+        .forEach(member -> {
+          if (member.getKey().equals("block") && member.getValue().isTextual()) {
+            text.append(
+                new String(
+                    Base64.getDecoder().decode(member.getValue().asText()),
+                    StandardCharsets.ISO_8859_1));
+          }
+        });
     node.forEach(child -> collect(child, text));
   }
 }

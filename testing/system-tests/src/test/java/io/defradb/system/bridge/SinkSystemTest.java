@@ -121,10 +121,9 @@ class SinkSystemTest {
       topic.flush();
       await()
           .atMost(PATIENCE)
-          .untilAsserted(
-              () ->
-                  assertThat(documents(collection, "name"))
-                      .isEqualTo(Map.of("a", "second", "b", "other")));
+          .untilAsserted(() ->
+              assertThat(documents(collection, "name"))
+                  .isEqualTo(Map.of("a", "second", "b", "other")));
     }
   }
 
@@ -161,31 +160,27 @@ class SinkSystemTest {
     testCluster.connect.call("PUT", "/connectors/" + sink + "/stop", "");
     await()
         .atMost(PATIENCE)
-        .until(
-            () ->
-                testCluster
-                    .connect
-                    .call("GET", "/connectors/" + sink + "/status", "")
-                    .contains("STOPPED"));
+        .until(() ->
+            testCluster
+                .connect
+                .call("GET", "/connectors/" + sink + "/status", "")
+                .contains("STOPPED"));
     await() // until then its tasks may still be ending
         .atMost(PATIENCE)
-        .untilAsserted(
-            () ->
-                assertThat(
-                        testCluster.connect.call("DELETE", "/connectors/" + sink + "/offsets", ""))
-                    .as("by Connect it is refused, because the node would pass the records over")
-                    .contains("defradb.position.adopt=true"));
+        .untilAsserted(() ->
+            assertThat(testCluster.connect.call("DELETE", "/connectors/" + sink + "/offsets", ""))
+                .as("by Connect it is refused, because the node would pass the records over")
+                .contains("defradb.position.adopt=true"));
     try (Admin admin =
         Admin.create(Map.of("bootstrap.servers", testCluster.settings.kafkaAddress()))) {
       List<String> group = List.of("connect-" + sink);
       await()
           .atMost(PATIENCE)
           .ignoreExceptionsMatching(e -> e.getCause() instanceof GroupNotEmptyException)
-          .until(
-              () -> {
-                admin.deleteConsumerGroups(group).all().get(60, TimeUnit.SECONDS);
-                return true;
-              });
+          .until(() -> {
+            admin.deleteConsumerGroups(group).all().get(60, TimeUnit.SECONDS);
+            return true;
+          });
     }
     testCluster.connect.call("PUT", "/connectors/" + sink + "/resume", "");
     await().atMost(PATIENCE).until(() -> testCluster.connect.isRunning(sink));

@@ -189,20 +189,18 @@ class SourceAccessSystemTest {
       assertThat(events.read(4, PATIENCE)).hasSize(4);
       var begun = new AtomicReference<>(Instant.now());
       DefraClient late =
-          NodeConnectionConfig.of(
-                  setting ->
-                      setting == NodeSetting.TOKEN_LIFETIME
-                          ? String.valueOf(TOKEN_LIFETIME.toMillis())
-                          : of(access, setting))
+          NodeConnectionConfig.of(setting ->
+                  setting == NodeSetting.TOKEN_LIFETIME
+                      ? String.valueOf(TOKEN_LIFETIME.toMillis())
+                      : of(access, setting))
               .client(begun::get); // the tokens expire, including those with which the connectors
       // started
       await()
           .atMost(PATIENCE)
-          .until(
-              () -> {
-                begun.set(Instant.now());
-                return late.exchange("GET", "/api/v0/collections", null).status() == 200;
-              });
+          .until(() -> {
+            begun.set(Instant.now());
+            return late.exchange("GET", "/api/v0/collections", null).status() == 200;
+          });
       await()
           .atMost(PATIENCE)
           .until(() -> late.exchange("GET", "/api/v0/collections", null).status() == 403);
@@ -321,10 +319,9 @@ class SourceAccessSystemTest {
       node.stop();
       await()
           .atMost(PATIENCE)
-          .untilAsserted(
-              () ->
-                  assertThatThrownBy(() -> testCluster.connect.isRunning(withoutRetries))
-                      .hasMessageContaining("after 31 attempts"));
+          .untilAsserted(() ->
+              assertThatThrownBy(() -> testCluster.connect.isRunning(withoutRetries))
+                  .hasMessageContaining("after 31 attempts"));
       assertThat(testCluster.connect.isRunning(source)).isTrue();
     }
   }

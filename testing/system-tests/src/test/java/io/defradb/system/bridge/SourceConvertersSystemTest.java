@@ -88,10 +88,9 @@ class SourceConvertersSystemTest {
       List<JsonNode> envelopes = schemas(registry, "Envelope");
       assertThat(envelopes).hasSize(2); // one for each version of the collection
       assertThat(envelopes)
-          .allSatisfy(
-              schema ->
-                  assertThat(schema.path("namespace").asText() + "." + schema.path("name").asText())
-                      .isEqualTo(topic + ".Envelope"));
+          .allSatisfy(schema ->
+              assertThat(schema.path("namespace").asText() + "." + schema.path("name").asText())
+                  .isEqualTo(topic + ".Envelope"));
       assertThat(envelopes.get(0).toString()).doesNotContain("\"town\"");
       assertThat(envelopes.get(1).toString()).contains("\"town\"");
       assertThat(schemas(registry, "Key")).hasSize(1);
@@ -193,27 +192,26 @@ class SourceConvertersSystemTest {
     await()
         .atMost(PATIENCE)
         .ignoreExceptions()
-        .untilAsserted(
-            () ->
-                assertThat(rows(collection, fields))
-                    .containsOnly(
-                        Map.entry(
-                            "a",
-                            JSON.readTree(
-                                """
-                                {"id":"a","whole":9007199254740993,"half":0.5,
-                                 "price":"12345678901234567.89","day":"2026-01-02T00:00:00Z",
-                                 "at":"2026-01-02T03:04:05.678Z","raw":"cafe","tags":["x","y"],
-                                 "place":{"street":"Wall","floor":null},"scores":{"a":1}}\
-                                """)),
-                        Map.entry(
-                            "b",
-                            JSON.readTree(
-                                """
-                                {"id":"b","whole":-1,"half":-2.25,"price":null,
-                                 "day":"1970-01-01T00:00:00Z","at":"1970-01-01T00:00:00Z",
-                                 "raw":"00","tags":[],"place":null,"scores":{}}\
-                                """))));
+        .untilAsserted(() ->
+            assertThat(rows(collection, fields))
+                .containsOnly(
+                    Map.entry(
+                        "a",
+                        JSON.readTree(
+                            """
+                            {"id":"a","whole":9007199254740993,"half":0.5,
+                             "price":"12345678901234567.89","day":"2026-01-02T00:00:00Z",
+                             "at":"2026-01-02T03:04:05.678Z","raw":"cafe","tags":["x","y"],
+                             "place":{"street":"Wall","floor":null},"scores":{"a":1}}\
+                            """)),
+                    Map.entry(
+                        "b",
+                        JSON.readTree(
+                            """
+                            {"id":"b","whole":-1,"half":-2.25,"price":null,
+                             "day":"1970-01-01T00:00:00Z","at":"1970-01-01T00:00:00Z",
+                             "raw":"00","tags":[],"place":null,"scores":{}}\
+                            """))));
   }
 
   /** Writes records like a producer outside Connect, with the converter's own classes. */
@@ -227,12 +225,11 @@ class SourceConvertersSystemTest {
       }
     }
     Map<String, Object> settings = new HashMap<>();
-    converters.forEach(
-        (key, value) -> {
-          if (key.startsWith("value.converter.")) {
-            settings.put(key.substring("value.converter.".length()), value);
-          }
-        });
+    converters.forEach((key, value) -> {
+      if (key.startsWith("value.converter.")) {
+        settings.put(key.substring("value.converter.".length()), value);
+      }
+    });
     try (var loader =
             new URLClassLoader(urls.toArray(URL[]::new), Converter.class.getClassLoader());
         var producer =

@@ -88,11 +88,10 @@ class SourceRestoreSystemTest {
     connect.call("PUT", path + "/stop", "");
     await()
         .atMost(PATIENCE)
-        .untilAsserted(
-            () ->
-                assertThat(connect.call("GET", path + "/status", ""))
-                    .contains("STOPPED")
-                    .doesNotContain("RUNNING"));
+        .untilAsserted(() ->
+            assertThat(connect.call("GET", path + "/status", ""))
+                .contains("STOPPED")
+                .doesNotContain("RUNNING"));
   }
 
   /**

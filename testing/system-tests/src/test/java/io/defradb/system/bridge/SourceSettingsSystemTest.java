@@ -93,10 +93,8 @@ class SourceSettingsSystemTest {
       assertThat(all).extracting(Topic.Event::docId).containsExactly(wanted, wanted, last);
       assertThat(all).extracting(Topic.Event::op).containsExactly("r", "d", "c");
     }
-    assertThatThrownBy(
-            () ->
-                testCluster.addSource(
-                    collection, Map.of("collection.filter", filter.formatted("no"))))
+    assertThatThrownBy(() ->
+            testCluster.addSource(collection, Map.of("collection.filter", filter.formatted("no"))))
         .hasMessageContaining("Unknown field");
   }
 
@@ -227,11 +225,9 @@ class SourceSettingsSystemTest {
     }
     await()
         .atMost(PATIENCE)
-        .untilAsserted(
-            () ->
-                assertThat(
-                        testCluster.connect.call("GET", "/connectors/" + guarded + "/status", ""))
-                    .contains("FAILED", "2 collections are to be read"));
+        .untilAsserted(() ->
+            assertThat(testCluster.connect.call("GET", "/connectors/" + guarded + "/status", ""))
+                .contains("FAILED", "2 collections are to be read"));
     assertThatThrownBy(() -> testCluster.addSource(family + ".*", guarded("fail", 1)))
         .hasMessageContaining("2 collections are to be read");
     create(first, 3);
@@ -352,9 +348,8 @@ class SourceSettingsSystemTest {
             "value.converter.schemas.enable", "true"));
     await()
         .atMost(PATIENCE)
-        .untilAsserted(
-            () ->
-                assertThat(testCluster.documents(to, "at").at("/0/at").asText()).isEqualTo(moment));
+        .untilAsserted(() ->
+            assertThat(testCluster.documents(to, "at").at("/0/at").asText()).isEqualTo(moment));
   }
 
   /** A heartbeat that is always due is sent with each poll. */

@@ -235,12 +235,11 @@ class SourceSignalsSystemTest {
       assertThat(notifications).hasSizeGreaterThan(5);
       await()
           .atMost(PATIENCE)
-          .untilAsserted(
-              () ->
-                  assertThat(beans.attributes("kafka.connect:connector=" + source + ",*"))
-                      .containsEntry("streaming-create-events-total", 1L)
-                      .containsEntry("lag-seq", 0L)
-                      .containsEntry("connected", 1L));
+          .untilAsserted(() ->
+              assertThat(beans.attributes("kafka.connect:connector=" + source + ",*"))
+                  .containsEntry("streaming-create-events-total", 1L)
+                  .containsEntry("lag-seq", 0L)
+                  .containsEntry("connected", 1L));
     }
   }
 
@@ -254,11 +253,10 @@ class SourceSignalsSystemTest {
 
   private static List<String> words(List<Topic.Event> notifications) {
     return notifications.stream()
-        .map(
-            event ->
-                event.value().path("aggregate_type").asText()
-                    + " "
-                    + event.value().path("type").asText())
+        .map(event ->
+            event.value().path("aggregate_type").asText()
+                + " "
+                + event.value().path("type").asText())
         .toList();
   }
 

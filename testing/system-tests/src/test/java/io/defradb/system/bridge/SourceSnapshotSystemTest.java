@@ -73,12 +73,11 @@ class SourceSnapshotSystemTest {
     testCluster.connect.call("PUT", "/connectors/" + source + "/stop", "");
     await()
         .atMost(PATIENCE)
-        .until(
-            () ->
-                testCluster
-                    .connect
-                    .call("GET", "/connectors/" + source + "/status", "")
-                    .contains("\"tasks\":[]"));
+        .until(() ->
+            testCluster
+                .connect
+                .call("GET", "/connectors/" + source + "/status", "")
+                .contains("\"tasks\":[]"));
     testCluster.node.graphql("mutation { delete_" + collection + " { _docID } }", Map.of());
     testCluster.connect.call("PUT", "/connectors/" + source + "/resume", "");
     awaitOps(source, collection, "r", "d");
@@ -103,9 +102,8 @@ class SourceSnapshotSystemTest {
       try (WorkerBeans beans = WorkerBeans.of("ConnectDistributed")) {
         await() // it has found another feed, and then no collection
             .atMost(PATIENCE)
-            .until(
-                () ->
-                    (long) beans.attribute(streaming(lenient, 0), "NumberOfErroneousEvents") >= 2);
+            .until(() ->
+                (long) beans.attribute(streaming(lenient, 0), "NumberOfErroneousEvents") >= 2);
       }
       node.client.addSchema("type " + collection + " { n: Int }");
       createAt(node, collection, 5);
@@ -117,11 +115,10 @@ class SourceSnapshotSystemTest {
       }
       await()
           .atMost(PATIENCE)
-          .untilAsserted(
-              () ->
-                  assertThatThrownBy(() -> testCluster.connect.isRunning(strict))
-                      .isInstanceOf(QuickstartException.class)
-                      .hasMessageContaining("snapshot.mode=when_needed"));
+          .untilAsserted(() ->
+              assertThatThrownBy(() -> testCluster.connect.isRunning(strict))
+                  .isInstanceOf(QuickstartException.class)
+                  .hasMessageContaining("snapshot.mode=when_needed"));
     }
   }
 

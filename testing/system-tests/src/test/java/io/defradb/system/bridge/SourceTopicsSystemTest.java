@@ -160,18 +160,17 @@ class SourceTopicsSystemTest {
       long newest = testCluster.node.changesInfo().path("newestSeq").asLong();
       await()
           .atMost(PATIENCE)
-          .until(
-              () -> {
-                String offsets =
-                    testCluster.connect.call("GET", "/connectors/" + source + "/offsets", "");
-                JsonNode offset =
-                    new com.fasterxml.jackson.databind.ObjectMapper()
-                        .readTree(offsets)
-                        .path("offsets")
-                        .path(0)
-                        .path("offset");
-                return offset.path("seq").asLong() >= newest;
-              });
+          .until(() -> {
+            String offsets =
+                testCluster.connect.call("GET", "/connectors/" + source + "/offsets", "");
+            JsonNode offset =
+                new com.fasterxml.jackson.databind.ObjectMapper()
+                    .readTree(offsets)
+                    .path("offsets")
+                    .path(0)
+                    .path("offset");
+            return offset.path("seq").asLong() >= newest;
+          });
     }
   }
 

@@ -35,11 +35,10 @@ final class Standstill {
     ProcessHandle.current()
         .descendants()
         .filter(process -> process.info().command().orElse("").endsWith("java"))
-        .forEach(
-            process ->
-                standstill.report(
-                    process.info().commandLine().orElse("") + " " + process.pid(),
-                    () -> threads(process.pid())));
+        .forEach(process ->
+            standstill.report(
+                process.info().commandLine().orElse("") + " " + process.pid(),
+                () -> threads(process.pid())));
     return Files.writeString(FILE, standstill.text).toAbsolutePath();
   }
 

@@ -165,13 +165,12 @@ final class Topic implements AutoCloseable {
           Map<String, String> headers = new TreeMap<>();
           record
               .headers()
-              .forEach(
-                  header ->
-                      headers.put(
-                          header.key(),
-                          header.value() == null
-                              ? ""
-                              : new String(header.value(), StandardCharsets.UTF_8)));
+              .forEach(header ->
+                  headers.put(
+                      header.key(),
+                      header.value() == null
+                          ? ""
+                          : new String(header.value(), StandardCharsets.UTF_8)));
           letters.add(new Letter(headers, record.timestamp()));
         }
       }

@@ -88,10 +88,9 @@ interface AppearanceCases extends ConsoleCases {
 
   private void tabTo(String selector) {
     page()
-        .eventually(
-            () -> {
-              page().press(Keys.TAB);
-              assertThat(page().texts(selector + ":focus")).hasSize(1);
-            });
+        .eventually(() -> {
+          page().press(Keys.TAB);
+          assertThat(page().texts(selector + ":focus")).hasSize(1);
+        });
   }
 }

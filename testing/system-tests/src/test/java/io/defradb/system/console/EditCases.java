@@ -16,11 +16,12 @@ interface EditCases extends ConsoleCases {
         .node
         .addSchema(
             """
-        type Sample {
-          big: Int hits: Int @crdt(type: pncounter) ratio: Float small: Float32 at: DateTime
-          amount: String @decimal
-          bytes: Blob data: JSON list: [Int] flag: Boolean text: String blank: String lines: String
-        }""");
+            type Sample {
+              big: Int hits: Int @crdt(type: pncounter) ratio: Float small: Float32 at: DateTime
+              amount: String @decimal
+              bytes: Blob data: JSON list: [Int] flag: Boolean text: String blank: String lines: String
+            }\
+            """);
     page().go("documents/Sample");
     page().click("#create");
     Map.of(
@@ -113,10 +114,11 @@ interface EditCases extends ConsoleCases {
     page()
         .intercept(
             """
-        async (url, options) => {
-          const response = await realFetch(url, options);
-          return url.includes('/tx/') ? Promise.reject(new TypeError('lost')) : response;
-        }""");
+            async (url, options) => {
+              const response = await realFetch(url, options);
+              return url.includes('/tx/') ? Promise.reject(new TypeError('lost')) : response;
+            }\
+            """);
     page().click("#save");
     page().expect(".saving .problem", "may have been saved");
 

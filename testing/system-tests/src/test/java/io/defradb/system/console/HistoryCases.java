@@ -21,11 +21,12 @@ interface HistoryCases extends ConsoleCases {
       page()
           .intercept(
               """
-          async (url, options) => {
-            const response = await realFetch(url, options);
-            const expire = (key, value) => key === 'before' || key === 'after' ? null : key === 'kept' ? {...value, value: null} : value;
-            return url.includes('/changes/documents') ? new Response(JSON.stringify(await response.json(), expire)) : response;
-          }""");
+              async (url, options) => {
+                const response = await realFetch(url, options);
+                const expire = (key, value) => key === 'before' || key === 'after' ? null : key === 'kept' ? {...value, value: null} : value;
+                return url.includes('/changes/documents') ? new Response(JSON.stringify(await response.json(), expire)) : response;
+              }\
+              """);
     }
     page().go("history/" + shop().sencha);
     page().expectAll(".timeline h2", "Updated", "Updated", "Updated", "Updated", "Created");

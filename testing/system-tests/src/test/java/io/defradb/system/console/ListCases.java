@@ -41,10 +41,11 @@ interface ListCases extends ConsoleCases {
     page()
         .intercept(
             """
-        (url, options) => {
-          (window.bodies ??= []).push(options.body ?? '');
-          return options.body?.includes('_count') ? new Promise(() => {}) : realFetch(url, options);
-        }""");
+            (url, options) => {
+              (window.bodies ??= []).push(options.body ?? '');
+              return options.body?.includes('_count') ? new Promise(() => {}) : realFetch(url, options);
+            }\
+            """);
     page().go("documents/Order");
     page().expectAll("#range", "1 to 50 of …");
     page().click("#next");

@@ -25,9 +25,8 @@ interface OperationCases extends ConsoleCases {
     addReplicator(peer.at("/Addrs/0").asText(), "Customer");
     addReplicator("/ip4/127.0.0.1/tcp/" + FreePorts.next() + "/p2p/" + ABSENT_PEER, "Product");
     page()
-        .eventually(
-            () ->
-                assertThat(Shop.query(shop().peer, "{Customer{name}}").toString()).contains("Mei"));
+        .eventually(() ->
+            assertThat(Shop.query(shop().peer, "{Customer{name}}").toString()).contains("Mei"));
 
     page().go("overview");
     page().expectAll("#health", "Healthy");
@@ -45,10 +44,9 @@ interface OperationCases extends ConsoleCases {
     page().expect(".lag", peerId.substring(peerId.length() - 6) + "up to date");
     assertThat(page().texts(".lag:has([title=shop-events]) b").get(0)).matches("[1-9]\\d* behind");
     page()
-        .eventually(
-            () ->
-                assertThat(page().texts(".tile title"))
-                    .anyMatch(title -> title.matches("Writes: at most (?!0/s).*")));
+        .eventually(() ->
+            assertThat(page().texts(".tile title"))
+                .anyMatch(title -> title.matches("Writes: at most (?!0/s).*")));
     page().picture("overview-writes");
     assertThat(page().audit()).isEmpty();
 

@@ -45,11 +45,10 @@ interface QueryCases extends ConsoleCases {
     shop().node.addSchema("type Word { text: String }");
     run("subscription { Word { text } }", "");
     page()
-        .eventually(
-            () -> { // changes before the subscription is established are not reported
-              Shop.create(shop().node, "Word", "text:'told " + System.nanoTime() + "'");
-              assertThat(page().see(RESPONSE).getText()).contains("told");
-            });
+        .eventually(() -> { // changes before the subscription is established are not reported
+          Shop.create(shop().node, "Word", "text:'told " + System.nanoTime() + "'");
+          assertThat(page().see(RESPONSE).getText()).contains("told");
+        });
   }
 
   @Test

@@ -43,7 +43,8 @@ final class Shop implements AutoCloseable {
       type Order {
         code: String @index status: String total: String @decimal placed: DateTime paid: Boolean
         customer: Customer product: Product
-      }""";
+      }\
+      """;
 
   final Newcomer newcomer;
   final String address;
@@ -107,10 +108,9 @@ final class Shop implements AutoCloseable {
     send(from, "POST", "/p2p/replicators", "{'Collections':['Product'],'Info':" + info + "}");
     Awaitility.await()
         .atMost(WAIT)
-        .untilAsserted(
-            () ->
-                assertThat(query(to, "{Product{" + field + "}}").findValuesAsText(field))
-                    .contains(value));
+        .untilAsserted(() ->
+            assertThat(query(to, "{Product{" + field + "}}").findValuesAsText(field))
+                .contains(value));
     send(from, "DELETE", "/p2p/replicators", "{'Info':" + info + "}");
   }
 

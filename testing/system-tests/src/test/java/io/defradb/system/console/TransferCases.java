@@ -130,14 +130,10 @@ interface TransferCases extends ConsoleCases {
     Path file = Files.writeString(page().files.resolve("receipt.csv"), text);
     page().see("dialog [type=file]").sendKeys(file.toString());
     page()
-        .eventually(
-            () ->
-                assertThat(page().see("#proposal").getDomProperty("value"))
-                    .contains(
-                        "type Receipt",
-                        "unitPrice: String @decimal",
-                        "zip: String",
-                        "day: DateTime"));
+        .eventually(() ->
+            assertThat(page().see("#proposal").getDomProperty("value"))
+                .contains(
+                    "type Receipt", "unitPrice: String @decimal", "zip: String", "day: DateTime"));
     page().click("dialog .main");
     page().expect("#notes", "2026-01-31 in line 2 is read as midnight in UTC");
     page().confirm();
@@ -364,11 +360,10 @@ interface TransferCases extends ConsoleCases {
     page().confirm();
     Path export = page().files.resolve("Card.csv");
     page()
-        .eventually(
-            () ->
-                assertThat(export)
-                    .content(StandardCharsets.UTF_8)
-                    .contains(",4006381333931123456", "\"Tokyo\u3000\""));
+        .eventually(() ->
+            assertThat(export)
+                .content(StandardCharsets.UTF_8)
+                .contains(",4006381333931123456", "\"Tokyo\u3000\""));
   }
 
   @Test

@@ -102,14 +102,13 @@ class PeersGuideTest {
         .contains("User");
     Awaitility.await()
         .atMost(WAIT)
-        .untilAsserted(
-            () -> { // commits published before the subscription is known reach no peer
-              newcomer.succeed(
-                  "defradb client query 'mutation { upsert_User(filter: {name: {_eq: \"Zara\"}},"
-                      + " create: {age: 22, verified: true, points: 5, name: \"Zara\"}, update:"
-                      + " {age: 22}) { _docID } }'");
-              assertThat(askB(ZARA).path("User")).hasSize(1);
-            });
+        .untilAsserted(() -> { // commits published before the subscription is known reach no peer
+          newcomer.succeed(
+              "defradb client query 'mutation { upsert_User(filter: {name: {_eq: \"Zara\"}},"
+                  + " create: {age: 22, verified: true, points: 5, name: \"Zara\"}, update:"
+                  + " {age: 22}) { _docID } }'");
+          assertThat(askB(ZARA).path("User")).hasSize(1);
+        });
     JsonNode users = askB(ZARA).path("User");
     assertThat(users.get(0).path("points").asDouble()).isEqualTo(5);
   }
@@ -128,10 +127,9 @@ class PeersGuideTest {
     newcomer.succeed(set);
     Awaitility.await()
         .atMost(WAIT)
-        .untilAsserted(
-            () ->
-                assertThat(newcomer.succeed("defradb client p2p status").out())
-                    .contains("needs the type as it was first added"));
+        .untilAsserted(() ->
+            assertThat(newcomer.succeed("defradb client p2p status").out())
+                .contains("needs the type as it was first added"));
     assertThat(Files.readString(log)).containsOnlyOnce("needs the type as it was first added");
 
     newcomer.succeed(onB("defradb client collection drop") + "--name Books --force");

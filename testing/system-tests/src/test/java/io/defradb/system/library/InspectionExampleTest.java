@@ -124,10 +124,9 @@ class InspectionExampleTest {
     assertThat(send(newer, "sync")).isEqualTo(digest);
     await()
         .atMost(Duration.ofSeconds(30))
-        .untilAsserted(
-            () ->
-                assertThat(newer.output())
-                    .contains("status=FAILED, inspector=ToOne[north], notes=[rust]"));
+        .untilAsserted(() ->
+            assertThat(newer.output())
+                .contains("status=FAILED, inspector=ToOne[north], notes=[rust]"));
   }
 
   private DefraNode startHub() {

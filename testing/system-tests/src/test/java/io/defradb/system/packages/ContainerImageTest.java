@@ -102,9 +102,8 @@ class ContainerImageTest {
       try (Stream<Path> files = Files.list(packages)) {
         archives =
             files
-                .filter(
-                    file ->
-                        file.getFileName().toString().matches(name + "-\\d.*\\.image\\.tar\\.gz"))
+                .filter(file ->
+                    file.getFileName().toString().matches(name + "-\\d.*\\.image\\.tar\\.gz"))
                 .toList();
       }
     }

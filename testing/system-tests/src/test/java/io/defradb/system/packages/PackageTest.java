@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -134,9 +133,8 @@ class PackageTest {
             chain,
             "COMETRPCADDRESS",
             "tcp://" + chain)
-        .forEach(
-            (name, value) ->
-                program.environment().put("DEFRA_ACP_DOCUMENT_SOURCEHUB_" + name, value));
+        .forEach((name, value) ->
+            program.environment().put("DEFRA_ACP_DOCUMENT_SOURCEHUB_" + name, value));
     String defradb = unpacked.resolve("bin/defradb").toString();
     assertThat(
             program

@@ -57,12 +57,11 @@ class ClassInitializationTest {
   private List<String> cycles(JavaClasses classes) {
     return classes.stream()
         .filter(ClassInitializationTest::canBeFirst)
-        .flatMap(
-            type ->
-                reachable(type, this::needed).stream()
-                    .filter(other -> !other.equals(type) && canBeFirst(other))
-                    .filter(other -> reachable(other, this::needed).contains(type))
-                    .map(other -> type.getName() + " waits for " + other.getName()))
+        .flatMap(type ->
+            reachable(type, this::needed).stream()
+                .filter(other -> !other.equals(type) && canBeFirst(other))
+                .filter(other -> reachable(other, this::needed).contains(type))
+                .map(other -> type.getName() + " waits for " + other.getName()))
         .sorted()
         .toList();
   }

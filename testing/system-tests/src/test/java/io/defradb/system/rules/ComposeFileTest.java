@@ -66,12 +66,16 @@ class ComposeFileTest {
         ComposeFileTest.class.getResourceAsStream("/compose/compose-spec.json")) {
       ObjectNode specification = (ObjectNode) JSON.readTree(text);
       specification.remove("$id"); // relative to an address that the file does not contain
-      schema = SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_7).getSchema(specification.toString());
+      schema =
+          SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_7)
+              .getSchema(specification.toString());
     }
     Map<String, Object> compose = compose();
     assertThat(schema.validate(JSON.writeValueAsString(compose), InputFormat.JSON)).isEmpty();
     compose.put("servces", Map.of());
-    assertThat(schema.validate(JSON.writeValueAsString(compose), InputFormat.JSON)).as("a wrong word is seen").isNotEmpty();
+    assertThat(schema.validate(JSON.writeValueAsString(compose), InputFormat.JSON))
+        .as("a wrong word is seen")
+        .isNotEmpty();
   }
 
   @Test
@@ -98,13 +102,12 @@ class ComposeFileTest {
         names.forEach(name -> assertThat(services).containsKey(name.toString()));
       } else if (needed != null) {
         map(needed)
-            .forEach(
-                (name, condition) -> {
-                  assertThat(services).containsKey(name);
-                  boolean isWaitedFor = map(condition).get("condition").equals("service_healthy");
-                  assertThat(map(services.get(name)).containsKey("healthcheck"))
-                      .isEqualTo(isWaitedFor || name.equals("fleet"));
-                });
+            .forEach((name, condition) -> {
+              assertThat(services).containsKey(name);
+              boolean isWaitedFor = map(condition).get("condition").equals("service_healthy");
+              assertThat(map(services.get(name)).containsKey("healthcheck"))
+                  .isEqualTo(isWaitedFor || name.equals("fleet"));
+            });
       }
     }
   }
@@ -148,11 +151,10 @@ class ComposeFileTest {
     assertThat(images)
         .hasSizeGreaterThan(built.size())
         .contains("apache/kafka:" + kafka)
-        .allSatisfy(
-            image -> {
-              assertThat(image).matches("debian:\\d+-slim|[a-z/-]+:v?\\d+\\.\\d+[\\w.-]*");
-              assertThat(image.startsWith("apache/kafka:")).isEqualTo(image.endsWith(":" + kafka));
-            });
+        .allSatisfy(image -> {
+          assertThat(image).matches("debian:\\d+-slim|[a-z/-]+:v?\\d+\\.\\d+[\\w.-]*");
+          assertThat(image.startsWith("apache/kafka:")).isEqualTo(image.endsWith(":" + kafka));
+        });
   }
 
   @Test
@@ -261,13 +263,12 @@ class ComposeFileTest {
                 .flatMap(r -> Stream.of(r.group(1).split(" ", -1)))
                 .toList();
         assertThat(sources).isNotEmpty();
-        sources.forEach(
-            source -> {
-              if (!source.startsWith("tools/distribution/target/")) { // is made by `make dist` only
-                assertThat(HOME.resolve(source)).exists();
-              }
-              assertThat(sent).as(source).anyMatch(kept -> (source + "/").startsWith(kept + "/"));
-            });
+        sources.forEach(source -> {
+          if (!source.startsWith("tools/distribution/target/")) { // is made by `make dist` only
+            assertThat(HOME.resolve(source)).exists();
+          }
+          assertThat(sent).as(source).anyMatch(kept -> (source + "/").startsWith(kept + "/"));
+        });
       }
     }
   }

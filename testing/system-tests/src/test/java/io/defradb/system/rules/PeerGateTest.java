@@ -57,10 +57,8 @@ class PeerGateTest {
   void givenEveryServer_thenNeitherItNorAClassThatItUsesHasARawHandle() {
     Set<JavaClass> reached = new HashSet<>();
     classes.stream()
-        .filter(
-            type ->
-                !type.isInterface()
-                    && type.isAssignableTo(REPLICATION + "protocol.rpc.ProtocolServer"))
+        .filter(type ->
+            !type.isInterface() && type.isAssignableTo(REPLICATION + "protocol.rpc.ProtocolServer"))
         .forEach(reached::add);
     assertThat(reached).hasSizeGreaterThan(15);
     assertThat(findRawHandles(reached)).isEmpty();
@@ -112,10 +110,9 @@ class PeerGateTest {
     for (JavaClass type : classes) {
       type.getAccessesFromSelf().stream()
           .map(access -> access.getTargetOwner().getSimpleName() + "." + access.getName())
-          .filter(
-              name ->
-                  name.matches(
-                      "(Network)?Host.handle|RpcServer.register|Bitswap.<init>|RequestReplyTopics.join"))
+          .filter(name ->
+              name.matches(
+                  "(Network)?Host.handle|RpcServer.register|Bitswap.<init>|RequestReplyTopics.join"))
           .forEach(name -> callers.add(type.getSimpleName() + " calls " + name));
     }
 

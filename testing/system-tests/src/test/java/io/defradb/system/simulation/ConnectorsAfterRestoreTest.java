@@ -33,9 +33,8 @@ class ConnectorsAfterRestoreTest {
   void givenRecordsAfterTheBackup_whenRestored_thenTheConnectorsContinueByThemselves()
       throws Exception {
     try (var node = new RestartingNode(folder.resolve("node"))) {
-      node.sendRequest(
-          client ->
-              client.addSchema("type Visits { id: String visits: Int @crdt(type: pncounter) }"));
+      node.sendRequest(client ->
+          client.addSchema("type Visits { id: String visits: Int @crdt(type: pncounter) }"));
       var sink = new SinkMember(topic, sinkSettings(node), deadLetters, new Random(1));
       SourceMember behind = source(node, "behind");
       SourceMember ahead = source(node, "ahead");
@@ -84,9 +83,8 @@ class ConnectorsAfterRestoreTest {
     try (var node = new RestartingNode(folder.resolve("node"))) {
       node.sendRequest(client -> client.addSchema("type Visits { id: String visits: Int }"));
       node.backup("create", folder.resolve("target"));
-      node.sendRequest(
-          client ->
-              client.graphql("mutation { create_Visits(input: {visits: 1}) { id } }", Map.of()));
+      node.sendRequest(client ->
+          client.graphql("mutation { create_Visits(input: {visits: 1}) { id } }", Map.of()));
       SourceMember source = source(node, "late");
       try {
         read(source, 1);
@@ -106,9 +104,8 @@ class ConnectorsAfterRestoreTest {
   void givenAQuietTopic_whenRestored_thenTheSinkWritesTheLostRecordsAgain(int recordsInBackup)
       throws Exception {
     try (var node = new RestartingNode(folder.resolve("node"))) {
-      node.sendRequest(
-          client ->
-              client.addSchema("type Visits { id: String visits: Int @crdt(type: pncounter) }"));
+      node.sendRequest(client ->
+          client.addSchema("type Visits { id: String visits: Int @crdt(type: pncounter) }"));
       var sink = new SinkMember(topic, sinkSettings(node), deadLetters, new Random(1));
       try {
         sink.assign(Set.of(0));
@@ -121,11 +118,10 @@ class ConnectorsAfterRestoreTest {
 
         node.restore(folder.resolve("target"));
 
-        repeatUntil(
-            () -> {
-              sink.turn();
-              return visits(node).equals(List.of("3"));
-            });
+        repeatUntil(() -> {
+          sink.turn();
+          return visits(node).equals(List.of("3"));
+        });
       } finally {
         sink.stop();
       }
@@ -173,9 +169,8 @@ class ConnectorsAfterRestoreTest {
   void givenANodeThatMayHavePeers_whenRestored_thenTheSinkStopsUntilAnOperatorDecides()
       throws Exception {
     try (var node = new RestartingNode(folder.resolve("node"), true)) {
-      node.sendRequest(
-          client ->
-              client.addSchema("type Visits { id: String visits: Int @crdt(type: pncounter) }"));
+      node.sendRequest(client ->
+          client.addSchema("type Visits { id: String visits: Int @crdt(type: pncounter) }"));
       Map<String, String> settings = new HashMap<>(sinkSettings(node));
       var sink = new SinkMember(topic, settings, deadLetters, new Random(1));
       try {
@@ -216,9 +211,8 @@ class ConnectorsAfterRestoreTest {
   void givenFilesCopiedBackWithTheirFeed_whenTheSinkStartsLater_thenItStopsIfThereMayBePeers(
       boolean hasPeers) throws Exception {
     try (var node = new RestartingNode(folder.resolve("node"), hasPeers)) {
-      node.sendRequest(
-          client ->
-              client.addSchema("type Visits { id: String visits: Int @crdt(type: pncounter) }"));
+      node.sendRequest(client ->
+          client.addSchema("type Visits { id: String visits: Int @crdt(type: pncounter) }"));
       Map<String, String> settings = new HashMap<>(sinkSettings(node));
       var sink = new SinkMember(topic, settings, deadLetters, new Random(1));
       try {
@@ -296,21 +290,19 @@ class ConnectorsAfterRestoreTest {
   /** Writes a record, and waits until the node has it. */
   private void visit(SinkMember sink, String id) {
     topic.write(new SimulatedTopic.Entry(id, Map.of("visits", 1L)));
-    repeatUntil(
-        () -> {
-          sink.turn();
-          sink.commit();
-          return topic.isConsumed();
-        });
+    repeatUntil(() -> {
+      sink.turn();
+      sink.commit();
+      return topic.isConsumed();
+    });
   }
 
   /** Waits until a source has sent at least {@code count} events, and returns their documents. */
   private static List<String> read(SourceMember source, int count) {
-    repeatUntil(
-        () -> {
-          source.turn();
-          return events(source).size() >= count;
-        });
+    repeatUntil(() -> {
+      source.turn();
+      return events(source).size() >= count;
+    });
     return events(source).stream()
         .map(event -> ((Struct) event.value()).getStruct("after"))
         .map(after -> after.get("id") + "=" + after.get("visits"))
@@ -319,12 +311,11 @@ class ConnectorsAfterRestoreTest {
 
   /** Waits until a repeated snapshot has ended, and the topic has these counters. */
   private static void awaitCopy(SourceMember source, String... visits) {
-    repeatUntil(
-        () -> {
-          source.turn();
-          var copy = new TopicCopy(source.committed());
-          return !copy.ends().isEmpty() && copy.column("visits").equals(List.of(visits));
-        });
+    repeatUntil(() -> {
+      source.turn();
+      var copy = new TopicCopy(source.committed());
+      return !copy.ends().isEmpty() && copy.column("visits").equals(List.of(visits));
+    });
   }
 
   private static List<SourceRecord> events(SourceMember source) {

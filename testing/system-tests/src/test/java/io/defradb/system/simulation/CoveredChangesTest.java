@@ -36,14 +36,13 @@ class CoveredChangesTest {
       SourceMember silent = afterOneDocument(node, "silent", Map.of());
       SourceMember beating =
           afterOneDocument(node, "beating", Map.of("heartbeat.interval.ms", "1"));
-      node.sendRequest(
-          client ->
-              client.graphql(
-                  "mutation { update_Covered(docID: \""
-                      + last
-                      + "\", input: {name: \"c\"})"
-                      + " { name } }",
-                  Map.of()));
+      node.sendRequest(client ->
+          client.graphql(
+              "mutation { update_Covered(docID: \""
+                  + last
+                  + "\", input: {name: \"c\"})"
+                  + " { name } }",
+              Map.of()));
       final long newest =
           node.sendRequest(client -> client.changesInfo()).path("newestSeq").asLong();
       silent.kill();
@@ -119,11 +118,10 @@ class CoveredChangesTest {
 
   private static String create(RestartingNode node, String name) {
     JsonNode made =
-        node.sendRequest(
-            client ->
-                client.graphql(
-                    "mutation { create_Covered(input: {name: \"" + name + "\"}) { _docID } }",
-                    Map.of()));
+        node.sendRequest(client ->
+            client.graphql(
+                "mutation { create_Covered(input: {name: \"" + name + "\"}) { _docID } }",
+                Map.of()));
     return made.at("/create_Covered/0/_docID").asText();
   }
 }

@@ -52,12 +52,11 @@ final class DebeziumTable {
 
   /** Replaces the events so far by their rows, as Debezium's ExtractNewRecordState does. */
   DebeziumTable flatten() {
-    records.replaceAll(
-        event -> {
-          Struct row = ((Struct) event.value()).getStruct("after");
-          return event.newRecord(
-              topic(), 0, event.keySchema(), event.key(), row.schema(), row, event.timestamp());
-        });
+    records.replaceAll(event -> {
+      Struct row = ((Struct) event.value()).getStruct("after");
+      return event.newRecord(
+          topic(), 0, event.keySchema(), event.key(), row.schema(), row, event.timestamp());
+    });
     return this;
   }
 

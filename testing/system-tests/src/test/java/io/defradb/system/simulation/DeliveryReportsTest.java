@@ -49,11 +49,10 @@ class DeliveryReportsTest {
     long second = create(2);
     for (int reports = 0; reports < 2; reports++) {
       Instant before = leaseEnd();
-      repeatUntil(
-          () -> {
-            source.turnWithoutCommit();
-            return leaseEnd().isAfter(before);
-          });
+      repeatUntil(() -> {
+        source.turnWithoutCommit();
+        return leaseEnd().isAfter(before);
+      });
     }
     assertThat(delivered()).isEqualTo(new Delivered(0, first, ""));
 
@@ -66,11 +65,10 @@ class DeliveryReportsTest {
   void givenAFilterThatWasRemoved_whenReported_thenEarlierDocumentsCountOnlyAfterANewSnapshot() {
     long filtered = create(1);
     start(Map.of("field.exclude.list", "Reading.n"));
-    repeatUntil(
-        () -> {
-          source.turn();
-          return source.offsets().size() == 2;
-        });
+    repeatUntil(() -> {
+      source.turn();
+      return source.offsets().size() == 2;
+    });
     assertThat(delivered().blockingReason()).contains("field.exclude.list");
 
     source.reconfigure(Map.of("field.exclude.list", "Idle.n"));
@@ -110,9 +108,8 @@ class DeliveryReportsTest {
   }
 
   private long create(int n) {
-    node.sendRequest(
-        client ->
-            client.graphql("mutation { create_Reading(input: {n: " + n + "}) { n } }", Map.of()));
+    node.sendRequest(client ->
+        client.graphql("mutation { create_Reading(input: {n: " + n + "}) { n } }", Map.of()));
     return node.sendRequest(client -> client.changesInfo()).path("newestSeq").asLong();
   }
 
@@ -136,11 +133,10 @@ class DeliveryReportsTest {
   }
 
   private void turnUntilDelivered(long after, long through) {
-    repeatUntil(
-        () -> {
-          source.turn();
-          return delivered().equals(new Delivered(after, through, ""));
-        });
+    repeatUntil(() -> {
+      source.turn();
+      return delivered().equals(new Delivered(after, through, ""));
+    });
   }
 
   private static void repeatUntil(Callable<Boolean> step) {

@@ -71,11 +71,10 @@ class FirstPositionsTest extends SourceOnNode {
     await()
         .atMost(PATIENCE)
         .pollInSameThread()
-        .until(
-            () -> {
-              source.turnWithoutCommit();
-              return isSnapshotCompleted();
-            });
+        .until(() -> {
+          source.turnWithoutCommit();
+          return isSnapshotCompleted();
+        });
     source.turnWithoutCommit();
 
     source.kill();

@@ -209,14 +209,13 @@ final class Simulation {
     }
     Map<String, Oracle.Row> rows = new TreeMap<>();
     live.values()
-        .forEach(
-            after ->
-                assertThat(
-                        rows.put(
-                            after.getString("id"),
-                            new Oracle.Row(
-                                after.getString("name"), after.getInt64("visits"), extra(after))))
-                    .isNull());
+        .forEach(after ->
+            assertThat(
+                    rows.put(
+                        after.getString("id"),
+                        new Oracle.Row(
+                            after.getString("name"), after.getInt64("visits"), extra(after))))
+                .isNull());
     return rows;
   }
 
@@ -270,18 +269,17 @@ final class Simulation {
             + collection
             + " { id: String name: String age: Int visits: Int @crdt(type: pncounter)"
             + " generation: Int }";
-    node.sendRequest(
-        client -> {
-          try {
-            return client.collection(
-                collection); // an earlier attempt may have succeeded although its response was lost
-          } catch (DefraException e) {
-            if (e.code() != ErrorCode.COLLECTION_NOT_FOUND) {
-              throw e;
-            }
-            return client.addSchema(sdl);
-          }
-        });
+    node.sendRequest(client -> {
+      try {
+        return client.collection(
+            collection); // an earlier attempt may have succeeded although its response was lost
+      } catch (DefraException e) {
+        if (e.code() != ErrorCode.COLLECTION_NOT_FOUND) {
+          throw e;
+        }
+        return client.addSchema(sdl);
+      }
+    });
   }
 
   private Map<String, String> sinkSettings(FlakyNetwork network) {

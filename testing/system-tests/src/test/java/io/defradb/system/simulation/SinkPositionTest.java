@@ -99,12 +99,11 @@ class SinkPositionTest {
       await()
           .atMost(Duration.ofMinutes(1))
           .pollInterval(Duration.ofMillis(5))
-          .until(
-              () -> {
-                sink.turn();
-                sink.commit();
-                return topic.isConsumed();
-              });
+          .until(() -> {
+            sink.turn();
+            sink.commit();
+            return topic.isConsumed();
+          });
     } finally {
       sink.stop();
     }

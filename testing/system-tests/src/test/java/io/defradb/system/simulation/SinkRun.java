@@ -64,11 +64,10 @@ final class SinkRun implements SinkTaskContext {
     await()
         .atMost(Duration.ofMinutes(2))
         .pollInterval(Duration.ofMillis(5))
-        .until(
-            () -> {
-              task.put(List.of());
-              return task.preCommit(end).entrySet().containsAll(end.entrySet());
-            });
+        .until(() -> {
+          task.put(List.of());
+          return task.preCommit(end).entrySet().containsAll(end.entrySet());
+        });
   }
 
   @Override

@@ -343,11 +343,10 @@ class SinkVersionsTest extends SharedNode {
     add(KEY, row("reloaded", "x", 2));
     assertThat(run(VERSIONED)).isEqualTo("[{'a':'reloaded','b':'x','v':2}]");
 
-    node.sendRequest(
-        client -> {
-          client.removeCollections(List.of(name), true);
-          return true;
-        });
+    node.sendRequest(client -> {
+      client.removeCollections(List.of(name), true);
+      return true;
+    });
     assertThat(versionEntries(shortId)).isEmpty();
   }
 
@@ -368,14 +367,12 @@ class SinkVersionsTest extends SharedNode {
 
     try (Transaction transaction = node.engine().database().begin(true)) {
       return Stream.of('f', 'r', 'v', 'w')
-          .flatMap(
-              letter ->
-                  GroupedTable.byCollection(
-                          RecordKind.SINK_VERSION, letter, Codec.BYTES, Codec.BYTES)
-                      .of(shortId)
-                      .keys(transaction.local())
-                      .stream()
-                      .map(key -> letter))
+          .flatMap(letter ->
+              GroupedTable.byCollection(RecordKind.SINK_VERSION, letter, Codec.BYTES, Codec.BYTES)
+                  .of(shortId)
+                  .keys(transaction.local())
+                  .stream()
+                  .map(key -> letter))
           .toList();
     }
   }

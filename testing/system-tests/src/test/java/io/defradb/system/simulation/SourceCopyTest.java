@@ -342,11 +342,10 @@ class SourceCopyTest extends SourceOnNode {
   }
 
   private void drop() {
-    node.sendRequest(
-        client -> {
-          client.removeCollections(List.of(name), true);
-          return true;
-        });
+    node.sendRequest(client -> {
+      client.removeCollections(List.of(name), true);
+      return true;
+    });
   }
 
   @Test
@@ -614,12 +613,11 @@ class SourceCopyTest extends SourceOnNode {
     request("mutation { create_$T(input: {n: 1, " + (value == null ? "" : value) + "}) { n } }");
     startSource(setting);
 
-    turnUntil(
-        () ->
-            !source.offsets().isEmpty()
-                && (obstacle == null
-                    ? blockingReason().isEmpty()
-                    : blockingReason().contains(obstacle)));
+    turnUntil(() ->
+        !source.offsets().isEmpty()
+            && (obstacle == null
+                ? blockingReason().isEmpty()
+                : blockingReason().contains(obstacle)));
   }
 
   private String blockingReason() {

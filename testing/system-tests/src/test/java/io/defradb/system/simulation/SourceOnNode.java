@@ -94,10 +94,8 @@ abstract class SourceOnNode extends SharedNode {
   }
 
   static JsonNode call(String method, String path, String body) {
-    return node.sendRequest(
-        client ->
-            client.call(
-                method, path, body.isEmpty() ? null : body.getBytes(StandardCharsets.UTF_8)));
+    return node.sendRequest(client ->
+        client.call(method, path, body.isEmpty() ? null : body.getBytes(StandardCharsets.UTF_8)));
   }
 
   TopicCopy copy() {
@@ -124,10 +122,9 @@ abstract class SourceOnNode extends SharedNode {
         .atMost(PATIENCE)
         .pollInSameThread()
         .pollInterval(Duration.ofMillis(20))
-        .until(
-            () -> {
-              source.turn();
-              return isDone.call();
-            });
+        .until(() -> {
+          source.turn();
+          return isDone.call();
+        });
   }
 }

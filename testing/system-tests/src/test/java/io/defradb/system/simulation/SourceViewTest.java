@@ -175,12 +175,11 @@ class SourceViewTest extends SourceOnNode {
     publish("n: Int", "collection.filter=" + BELOW_10, 1);
     awaitPublication();
     Map<Map<String, ?>, Map<String, ?>> earlier = new HashMap<>(source.offsets());
-    earlier.replaceAll(
-        (partition, offset) -> {
-          Map<String, ?> reduced = new HashMap<>(offset);
-          reduced.keySet().removeAll(List.of("view", "revision"));
-          return reduced;
-        });
+    earlier.replaceAll((partition, offset) -> {
+      Map<String, ?> reduced = new HashMap<>(offset);
+      reduced.keySet().removeAll(List.of("view", "revision"));
+      return reduced;
+    });
     assertThat(hasWarned("former filter")).isFalse();
 
     source.alterOffsets(earlier);

@@ -90,16 +90,15 @@ class TableChangesTest {
     var other = new DebeziumTable("other", table.name()).columns("id", INT32_SCHEMA, "text");
     other.insert(3, "before").insertFrom(1, 2, UNCHANGED);
     var create =
-        CompletableFuture.supplyAsync(
-            () ->
-                run(
-                    other,
-                    "name",
-                    "other",
-                    "collection.shared",
-                    "true",
-                    "flush.retry.delay.ms",
-                    "2000"));
+        CompletableFuture.supplyAsync(() ->
+            run(
+                other,
+                "name",
+                "other",
+                "collection.shared",
+                "true",
+                "flush.retry.delay.ms",
+                "2000"));
     await().atMost(Duration.ofMinutes(2)).until(() -> rows("id").contains("3"));
     run(table.update(1, "large").deleteFor(1, 2));
     assertThat(create.join()).isEmpty();
@@ -395,9 +394,8 @@ class TableChangesTest {
     var other = new DebeziumTable("auth", table.name()).columns("id", INT32_SCHEMA, "name");
     assertThat(run(other.insert(1, "login").delete(2), "name", "other"))
         .hasSize(2)
-        .allSatisfy(
-            message ->
-                assertThat(message).contains("collection.name.format", "shop.public", "shop.auth"));
+        .allSatisfy(message ->
+            assertThat(message).contains("collection.name.format", "shop.public", "shop.auth"));
     assertThat(run(table.update(2, "c"))).isEmpty();
     assertThat(run(other.insert(3, "shard"), "name", "other", "collection.shared", "true"))
         .isEmpty();

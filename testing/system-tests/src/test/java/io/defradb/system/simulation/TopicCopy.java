@@ -53,10 +53,9 @@ final class TopicCopy {
     long seq = Long.parseLong(fields.get("seq"));
     if (fields.get("complete").equals("true")) {
       rows.values()
-          .removeIf(
-              row ->
-                  continued.contains(row.feed())
-                      || (row.feed().equals(fields.get("feed")) && row.version() < seq));
+          .removeIf(row ->
+              continued.contains(row.feed())
+                  || (row.feed().equals(fields.get("feed")) && row.version() < seq));
     }
   }
 

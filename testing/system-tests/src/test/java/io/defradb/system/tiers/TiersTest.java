@@ -40,13 +40,12 @@ class TiersTest {
   void givenATestClass_whenMavenBuilds_thenItsModuleAndNameLetSurefireFindIt() {
     assertThat(tests)
         .filteredOn(test -> !test.name().matches(PROGRAMS))
-        .allSatisfy(
-            test -> {
-              assertThat(test.name()).endsWith("Test");
-              assertThat(pom.contains("<module>" + test.module() + "</module>"))
-                  .as("%s is a module", test.module())
-                  .isTrue();
-            });
+        .allSatisfy(test -> {
+          assertThat(test.name()).endsWith("Test");
+          assertThat(pom.contains("<module>" + test.module() + "</module>"))
+              .as("%s is a module", test.module())
+              .isTrue();
+        });
   }
 
   @Test

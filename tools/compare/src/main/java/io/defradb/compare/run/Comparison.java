@@ -220,9 +220,8 @@ public final class Comparison {
       }
       List<Repair.Group> groups =
           IntStream.range(0, nodes.size())
-              .mapToObj(
-                  i ->
-                      new Repair.Group(collections.get(i), nodes.get(i).otherHubs(), rowsByNode[i]))
+              .mapToObj(i ->
+                  new Repair.Group(collections.get(i), nodes.get(i).otherHubs(), rowsByNode[i]))
               .toList();
       resent = repair.request(collection, documents.open(), groups, repairNotes);
       return resent == 0

@@ -69,9 +69,8 @@ final class Judge {
         && document.rowCount == 1
         && !differsAmongGroups(document)
         && document.expected.stream()
-            .anyMatch(
-                it ->
-                    hasCommit(row, it) && otherValues(row, it).isEmpty() && !mayLackMerge(row, it));
+            .anyMatch(it ->
+                hasCommit(row, it) && otherValues(row, it).isEmpty() && !mayLackMerge(row, it));
   }
 
   private boolean differsAmongGroups(DocumentRows document) {
@@ -135,10 +134,9 @@ final class Judge {
 
   private List<String> otherValues(Row row, Row expected) {
     return IntStream.range(0, columns.size())
-        .filter(
-            i ->
-                row.values()[i] != expected.values()[i]
-                    && !(mayOmitValues && row.values()[i] == ValueHash.OMITTED))
+        .filter(i ->
+            row.values()[i] != expected.values()[i]
+                && !(mayOmitValues && row.values()[i] == ValueHash.OMITTED))
         .mapToObj(columns::get)
         .toList();
   }

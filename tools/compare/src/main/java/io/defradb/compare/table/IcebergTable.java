@@ -107,11 +107,10 @@ public record IcebergTable(
     public List<String> otherColumns() {
       return schema.columns().stream()
           .map(NestedField::name)
-          .filter(
-              name ->
-                  !fieldsByColumn.containsKey(name)
-                      && !name.equals(OmittedValues.FIELD)
-                      && !name.equals(ChangeEvents.GROUP))
+          .filter(name ->
+              !fieldsByColumn.containsKey(name)
+                  && !name.equals(OmittedValues.FIELD)
+                  && !name.equals(ChangeEvents.GROUP))
           .filter(name -> Columns.OWN.findField(name) == null)
           .toList();
     }

@@ -87,14 +87,12 @@ public record ParquetFolder(
 
     @Override
     public void scan(Predicate<String> docIds, Consumer<Row> rows) throws IOException {
-      current.scan(
-          row -> {
-            if (docIds.test(row.docId())) {
-              rows.accept(
-                  Row.ofTable(
-                      row.docId(), row.feed(), row.seq(), row.cid(), hashCells(row.cells())));
-            }
-          });
+      current.scan(row -> {
+        if (docIds.test(row.docId())) {
+          rows.accept(
+              Row.ofTable(row.docId(), row.feed(), row.seq(), row.cid(), hashCells(row.cells())));
+        }
+      });
     }
 
     @Override

@@ -58,13 +58,11 @@ public final class Ancestry {
     }
     Set<Cid> asked = new HashSet<>(blocks);
     Map<Long, List<Cid>> bySeq = new HashMap<>();
-    asked.forEach(
-        cid ->
-            commits
-                .entry(cid)
-                .ifPresent(
-                    entry ->
-                        bySeq.computeIfAbsent(entry.seq(), any -> new ArrayList<>()).add(cid)));
+    asked.forEach(cid ->
+        commits
+            .entry(cid)
+            .ifPresent(
+                entry -> bySeq.computeIfAbsent(entry.seq(), any -> new ArrayList<>()).add(cid)));
     long lowest = bySeq.keySet().stream().min(Long::compare).orElse(Long.MAX_VALUE);
     Set<Cid> found = new HashSet<>();
     while (!open.isEmpty() && open.lastKey() >= lowest) {
@@ -83,11 +81,10 @@ public final class Ancestry {
       entry.heads().forEach(parent -> add(parent, docId, commits, open));
     }
     return blocks.stream()
-        .map(
-            cid ->
-                found.contains(cid)
-                    ? commits.block(cid).map(block -> block.delta().priority()).orElse(0L)
-                    : Long.valueOf(0))
+        .map(cid ->
+            found.contains(cid)
+                ? commits.block(cid).map(block -> block.delta().priority()).orElse(0L)
+                : Long.valueOf(0))
         .toList();
   }
 

@@ -75,13 +75,12 @@ final class FormatConversion {
             ColumnFamilies.PENDING,
             ColumnFamilies.INDEX,
             ColumnFamilies.LOCAL));
-    database.remove(
-        removal -> {
-          Transaction transaction = removal.transaction();
-          FramesStep.CONVERSION.delete(transaction.local());
-          locateGarbage(transaction);
-          return true;
-        });
+    database.remove(removal -> {
+      Transaction transaction = removal.transaction();
+      FramesStep.CONVERSION.delete(transaction.local());
+      locateGarbage(transaction);
+      return true;
+    });
     isDone = true;
     LOG.info("The files no longer have the former index of blocks");
   }
@@ -118,11 +117,10 @@ final class FormatConversion {
       for (byte[] next = from.get(); next != null; next = from.get()) {
         check.run();
         byte[] start = next;
-        database.remove(
-            removal -> {
-              from.set(removal.transaction().markers().hideDigests(shortId, start, PAGE));
-              return true;
-            });
+        database.remove(removal -> {
+          from.set(removal.transaction().markers().hideDigests(shortId, start, PAGE));
+          return true;
+        });
       }
     }
   }

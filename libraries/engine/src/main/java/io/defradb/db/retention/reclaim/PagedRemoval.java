@@ -39,14 +39,13 @@ public record PagedRemoval(StoreDatabase database, KeyValueStore store, Runnable
   <T> void drain(List<T> items, BiConsumer<Removal, T> action) {
     while (!items.isEmpty()) {
       int done =
-          database.remove(
-              removal -> {
-                int count = 0;
-                for (; count < Math.min(PAGE, items.size()) && !removal.log().isFull(); count++) {
-                  action.accept(removal, items.get(count));
-                }
-                return count;
-              });
+          database.remove(removal -> {
+            int count = 0;
+            for (; count < Math.min(PAGE, items.size()) && !removal.log().isFull(); count++) {
+              action.accept(removal, items.get(count));
+            }
+            return count;
+          });
       items.subList(0, done).clear();
     }
   }

@@ -112,23 +112,21 @@ public final class Reclaimer {
   public void erase(String collectionId, List<DocId> docIds, String issuer) {
     for (int from = 0; from < docIds.size(); from += ERASED_AT_ONCE) {
       List<DocId> some = docIds.subList(from, Math.min(docIds.size(), from + ERASED_AT_ONCE));
-      database.remove(
-          removal -> {
-            removal
-                .transaction()
-                .catalog()
-                .activeById(collectionId)
-                .flatMap(RetentionPolicy::unsupported)
-                .ifPresent(
-                    reason -> {
-                      throw new DefraException(ErrorCode.UNSUPPORTED, reason);
-                    });
-            if (!issuer.isEmpty()) {
-              recordLoss(removal.transaction(), collectionId, some, issuer);
-            }
-            some.forEach(docId -> removal.erase(collectionId, docId));
-            return true;
-          });
+      database.remove(removal -> {
+        removal
+            .transaction()
+            .catalog()
+            .activeById(collectionId)
+            .flatMap(RetentionPolicy::unsupported)
+            .ifPresent(reason -> {
+              throw new DefraException(ErrorCode.UNSUPPORTED, reason);
+            });
+        if (!issuer.isEmpty()) {
+          recordLoss(removal.transaction(), collectionId, some, issuer);
+        }
+        some.forEach(docId -> removal.erase(collectionId, docId));
+        return true;
+      });
     }
   }
 
@@ -137,24 +135,21 @@ public final class Reclaimer {
     transaction
         .catalog()
         .activeById(collectionId)
-        .ifPresent(
-            collection ->
-                new NoticeStore(transaction)
-                    .add(
-                        Notice.ERASED,
-                        collection.name(),
-                        transaction.lostByErasure(collection, docIds, issuer)));
+        .ifPresent(collection ->
+            new NoticeStore(transaction)
+                .add(
+                    Notice.ERASED,
+                    collection.name(),
+                    transaction.lostByErasure(collection, docIds, issuer)));
   }
 
   /** Returns whether documents are erased, and no file of the store has their values. */
   public boolean isScrubbed(String collectionId, List<DocId> docIds) {
     try (Transaction transaction = database.begin(true)) {
       return docIds.stream()
-          .allMatch(
-              docId ->
-                  transaction.markers().erasedAt(collectionId, docId).isPresent()
-                      && !new SweptDocument(collectionId, docId, true)
-                          .isWaiting(transaction.local()));
+          .allMatch(docId ->
+              transaction.markers().erasedAt(collectionId, docId).isPresent()
+                  && !new SweptDocument(collectionId, docId, true).isWaiting(transaction.local()));
     }
   }
 
@@ -162,11 +157,8 @@ public final class Reclaimer {
   public String permanentBlockingReason() {
     return store
         .damagedCopy()
-        .map(
-            folder ->
-                "a repair has left the old files in "
-                    + folder.getFileName()
-                    + ": delete that folder")
+        .map(folder ->
+            "a repair has left the old files in " + folder.getFileName() + ": delete that folder")
         .orElse("");
   }
 
@@ -268,14 +260,13 @@ public final class Reclaimer {
     if (refresh == null) {
       throw new DefraException(ErrorCode.BUSY, "materialized views cannot be refreshed yet");
     }
-    ConflictRetry.OWN.execute(
-        () -> {
-          try (Transaction transaction = database.begin(false)) {
-            transaction.onRead(check);
-            refresh.accept(transaction);
-            transaction.commit();
-          }
-        });
+    ConflictRetry.OWN.execute(() -> {
+      try (Transaction transaction = database.begin(false)) {
+        transaction.onRead(check);
+        refresh.accept(transaction);
+        transaction.commit();
+      }
+    });
   }
 
   private boolean isWorthCompacting() {
@@ -319,11 +310,10 @@ public final class Reclaimer {
   private void noteFreed(long garbage) {
     heldCalls = 0;
     heldBackoff = HELD_CALLS_MIN;
-    database.remove(
-        removal -> {
-          Garbage.endCompaction(removal.transaction().local(), garbage);
-          return true;
-        });
+    database.remove(removal -> {
+      Garbage.endCompaction(removal.transaction().local(), garbage);
+      return true;
+    });
   }
 
   private long garbage() {

@@ -52,11 +52,10 @@ final class Sweep {
     this.pages = new PagedRemoval(database, store, check);
     this.documents = documents;
     this.check = check;
-    documents.forEach(
-        each ->
-            collectionIds
-                .computeIfAbsent(each.docId(), any -> new HashSet<>())
-                .add(each.collectionId()));
+    documents.forEach(each ->
+        collectionIds
+            .computeIfAbsent(each.docId(), any -> new HashSet<>())
+            .add(each.collectionId()));
   }
 
   /**
@@ -125,11 +124,10 @@ final class Sweep {
     Catalog catalog = transaction.catalog();
     return catalog
         .byVersionId(versionId)
-        .map(
-            version ->
-                swept.contains(version.collectionId())
-                    && (catalog.isRemoved(version.collectionId())
-                        || transaction.commits().tip(version, docId).isEmpty()))
+        .map(version ->
+            swept.contains(version.collectionId())
+                && (catalog.isRemoved(version.collectionId())
+                    || transaction.commits().tip(version, docId).isEmpty()))
         .orElseGet(() -> transaction.commits().collectionOf(docId).isEmpty());
   }
 
@@ -151,15 +149,14 @@ final class Sweep {
         (removal, document) -> {
           document.remove(removal.transaction().local());
           clearing(removal.transaction(), document)
-              .ifPresent(
-                  markers -> {
-                    Eviction marker = Objects.requireNonNull(markers.eviction());
-                    if (marker.heads().isEmpty()) {
-                      markers.delete(MarkerIndex.EVICTION);
-                    } else {
-                      markers.put(marker.withState(Eviction.State.EVICTED));
-                    }
-                  });
+              .ifPresent(markers -> {
+                Eviction marker = Objects.requireNonNull(markers.eviction());
+                if (marker.heads().isEmpty()) {
+                  markers.delete(MarkerIndex.EVICTION);
+                } else {
+                  markers.put(marker.withState(Eviction.State.EVICTED));
+                }
+              });
         });
   }
 
@@ -184,33 +181,29 @@ final class Sweep {
     try (Transaction transaction = database.begin(true)) {
       Catalog catalog = transaction.catalog();
       erased()
-          .forEach(
-              (id, docIds) -> {
-                docIds.stream()
-                    .filter(docId -> transaction.commits().collectionOf(docId).isEmpty())
-                    .forEach(erased::add);
-                if (catalog.byVersionId(id).isPresent() && !catalog.isRemoved(id)) {
+          .forEach((id, docIds) -> {
+            docIds.stream()
+                .filter(docId -> transaction.commits().collectionOf(docId).isEmpty())
+                .forEach(erased::add);
+            if (catalog.byVersionId(id).isPresent() && !catalog.isRemoved(id)) {
+              pages.delete(
+                  ColumnFamilies.INDEX,
+                  DocumentKey.range(catalog.shortId(id)),
+                  entry -> docIds.contains(DocumentKey.docId(entry.key())));
+              docIds.forEach(docId ->
                   pages.delete(
                       ColumnFamilies.INDEX,
-                      DocumentKey.range(catalog.shortId(id)),
-                      entry -> docIds.contains(DocumentKey.docId(entry.key())));
-                  docIds.forEach(
-                      docId ->
-                          pages.delete(
-                              ColumnFamilies.INDEX,
-                              transaction.markers().of(id, docId).fingerprints(),
-                              entry -> true));
-                }
-              });
+                      transaction.markers().of(id, docId).fingerprints(),
+                      entry -> true));
+            }
+          });
       PendingCommitStore.list(
               transaction.local(), PendingCommit.Reason.BLOCKS, null, Integer.MAX_VALUE)
           .stream()
           .filter(commit -> erased.contains(commit.docId()))
           .forEach(pending::add);
-      erased.forEach(
-          docId ->
-              pending.addAll(
-                  PendingCommitStore.ofKeys(transaction.local(), docId, Integer.MAX_VALUE)));
+      erased.forEach(docId ->
+          pending.addAll(PendingCommitStore.ofKeys(transaction.local(), docId, Integer.MAX_VALUE)));
     }
     pages.delete(
         ColumnFamilies.PENDING, KeyRange.ALL, entry -> erased.contains(owner(entry.value())));

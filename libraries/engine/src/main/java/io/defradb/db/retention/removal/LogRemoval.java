@@ -127,12 +127,11 @@ public final class LogRemoval {
   /** Writes the frames that keep some records. */
   void finish() {
     Predicate<LogRecord> isRemoved = record -> removed.contains(record.seq());
-    parts.forEach(
-        (key, part) -> {
-          byte[] rest =
-              part.isPurged ? part.frame.withoutTraceOf(isRemoved) : part.frame.without(isRemoved);
-          overlay.put(LogKeys.ENTRIES, LogKeys.seq(key), Objects.requireNonNull(rest));
-        });
+    parts.forEach((key, part) -> {
+      byte[] rest =
+          part.isPurged ? part.frame.withoutTraceOf(isRemoved) : part.frame.without(isRemoved);
+      overlay.put(LogKeys.ENTRIES, LogKeys.seq(key), Objects.requireNonNull(rest));
+    });
   }
 
   /**

@@ -226,14 +226,13 @@ public final class Removal {
     // A commit that is no head never becomes one, so concurrent writes need not conflict.
     return Optional.ofNullable(
             target.overlay().getUntracked(ColumnFamilies.STATE, key(collection, docId)))
-        .map(
-            stored ->
-                new HistoryRemoval(
-                    log,
-                    target.markers().of(collection.collectionId(), docId),
-                    target.decode(docId, stored),
-                    new CounterSums(transaction, collection),
-                    seq -> floors.merge(collection.collectionId(), seq, Math::max)));
+        .map(stored ->
+            new HistoryRemoval(
+                log,
+                target.markers().of(collection.collectionId(), docId),
+                target.decode(docId, stored),
+                new CounterSums(transaction, collection),
+                seq -> floors.merge(collection.collectionId(), seq, Math::max)));
   }
 
   /**
@@ -298,10 +297,9 @@ public final class Removal {
     transaction.viewStamps().ifPresent(stamps -> withdrawn.values().forEach(stamps::invalidate));
     floors.keySet().stream()
         .flatMap(id -> target.catalog().activeById(id).stream())
-        .forEach(
-            collection ->
-                new RetentionRecords(transaction, collection)
-                    .setTime(RetentionRecords.Figure.REMOVED_AT, target.clock().instant()));
+        .forEach(collection ->
+            new RetentionRecords(transaction, collection)
+                .setTime(RetentionRecords.Figure.REMOVED_AT, target.clock().instant()));
 
     if (isDigestChanged || log.seqs().contains(transaction.log().newestSeq())) {
       append(LogEntry.Kind.GAP, null, "");
@@ -325,12 +323,11 @@ public final class Removal {
     target
         .overlay()
         .writes()
-        .forEach(
-            (column, changes) -> {
-              if (!changes.isEmpty() && (log.bytes() > 0 || !column.equals(ColumnFamilies.LOCAL))) {
-                touched.add(column, changes.firstKey(), changes.lastKey());
-              }
-            });
+        .forEach((column, changes) -> {
+          if (!changes.isEmpty() && (log.bytes() > 0 || !column.equals(ColumnFamilies.LOCAL))) {
+            touched.add(column, changes.firstKey(), changes.lastKey());
+          }
+        });
     return touched;
   }
 }

@@ -67,13 +67,12 @@ public record CounterSum(long total, long height, @Nullable Map<Bytes, Part> par
   public Map<Cid, Long> singleBlocks() {
     Map<Cid, Long> blocks = new HashMap<>();
     Objects.requireNonNullElse(parts, Map.<Bytes, Part>of())
-        .forEach(
-            (series, part) -> {
-              var in = new ByteSource(series.unsafeArray());
-              if (in.octet() == BLOCK) {
-                blocks.put(in.cid(), part.height);
-              }
-            });
+        .forEach((series, part) -> {
+          var in = new ByteSource(series.unsafeArray());
+          if (in.octet() == BLOCK) {
+            blocks.put(in.cid(), part.height);
+          }
+        });
     return blocks;
   }
 
@@ -87,13 +86,12 @@ public record CounterSum(long total, long height, @Nullable Map<Bytes, Part> par
       return total == other.total && height == other.height;
     }
     return parts.entrySet().stream()
-        .allMatch(
-            own -> {
-              Part their = theirs.get(own.getKey());
-              return their == null
-                  || their.count != own.getValue().count
-                  || their.sum == own.getValue().sum;
-            });
+        .allMatch(own -> {
+          Part their = theirs.get(own.getKey());
+          return their == null
+              || their.count != own.getValue().count
+              || their.sum == own.getValue().sum;
+        });
   }
 
   /**
@@ -106,11 +104,10 @@ public record CounterSum(long total, long height, @Nullable Map<Bytes, Part> par
         && theirs != null
         && parts.entrySet().stream()
             .filter(own -> new ByteSource(own.getKey().unsafeArray()).octet() == SIGNER)
-            .anyMatch(
-                own -> {
-                  Part their = theirs.get(own.getKey());
-                  return their != null && their.count != own.getValue().count;
-                });
+            .anyMatch(own -> {
+              Part their = theirs.get(own.getKey());
+              return their != null && their.count != own.getValue().count;
+            });
   }
 
   /** Returns the sum of the increments of both. Without their parts, the longer history counts. */
@@ -121,13 +118,12 @@ public record CounterSum(long total, long height, @Nullable Map<Bytes, Part> par
           Comparator.comparingLong(CounterSum::height).thenComparingLong(CounterSum::total));
     }
     Map<Bytes, Part> all = new TreeMap<>(parts);
-    other.parts.forEach(
-        (series, part) ->
-            all.merge(
-                series,
-                part,
-                BinaryOperator.maxBy(
-                    Comparator.comparingLong(Part::count).thenComparingLong(Part::sum))));
+    other.parts.forEach((series, part) ->
+        all.merge(
+            series,
+            part,
+            BinaryOperator.maxBy(
+                Comparator.comparingLong(Part::count).thenComparingLong(Part::sum))));
     return new CounterSum(
         all.values().stream().mapToLong(Part::sum).sum(),
         Math.max(height, other.height),
@@ -141,10 +137,8 @@ public record CounterSum(long total, long height, @Nullable Map<Bytes, Part> par
       return other.height < height || (other.height == height && other.total == total);
     }
     return other.parts.entrySet().stream()
-        .allMatch(
-            their ->
-                own.getOrDefault(their.getKey(), new Part(0, 0, 0)).count
-                    >= their.getValue().count);
+        .allMatch(their ->
+            own.getOrDefault(their.getKey(), new Part(0, 0, 0)).count >= their.getValue().count);
   }
 
   /** Encodes the sum. */
@@ -153,9 +147,8 @@ public record CounterSum(long total, long height, @Nullable Map<Bytes, Part> par
     if (parts != null) {
       out.varint(parts.size());
       new TreeMap<>(parts)
-          .forEach(
-              (series, part) ->
-                  out.prefixed(series).varint(part.count).varint(part.height).varint(part.sum));
+          .forEach((series, part) ->
+              out.prefixed(series).varint(part.count).varint(part.height).varint(part.sum));
     }
     return Bytes.wrap(out.toBytes());
   }

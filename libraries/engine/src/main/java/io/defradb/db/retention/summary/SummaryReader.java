@@ -115,13 +115,12 @@ public final class SummaryReader {
     }
     counters
         .of(record, cut)
-        .forEach(
-            (name, sum) -> {
-              totals.put(name, sum.total());
-              if (sum.parts() != null) {
-                parts.put(name, new TreeMap<>(sum.parts()));
-              }
-            });
+        .forEach((name, sum) -> {
+          totals.put(name, sum.total());
+          if (sum.parts() != null) {
+            parts.put(name, new TreeMap<>(sum.parts()));
+          }
+        });
   }
 
   private LogEntry newest() {
@@ -204,13 +203,12 @@ public final class SummaryReader {
     Set<Cid> named = new TreeSet<>();
     first.stream().filter(it -> it.seq() <= heads.lastKey()).forEach(it -> named.add(cid(it)));
     Map<String, DocumentSummary.Field> fields = new TreeMap<>();
-    fieldHeads.forEach(
-        (name, own) -> {
-          own.forEach(head -> named.add(cid(commits.entry(head).orElseThrow())));
-          if (!own.isEmpty()) {
-            fields.put(name, new DocumentSummary.Field(List.copyOf(own), sum(name, own)));
-          }
-        });
+    fieldHeads.forEach((name, own) -> {
+      own.forEach(head -> named.add(cid(commits.entry(head).orElseThrow())));
+      if (!own.isEmpty()) {
+        fields.put(name, new DocumentSummary.Field(List.copyOf(own), sum(name, own)));
+      }
+    });
     List<Cid> own = heads.values().stream().map(SummaryReader::cid).toList();
     named.addAll(own);
     Map<Cid, Long> included = new TreeMap<>();

@@ -32,11 +32,10 @@ public record SummaryRequest(DocId docId, boolean isCut, long height, List<Cid> 
     transaction
         .commits()
         .heads(docId)
-        .ifPresent(
-            heads -> {
-              blocks.addAll(heads.composite());
-              heads.fields().forEach(field -> blocks.addAll(field.heads()));
-            });
+        .ifPresent(heads -> {
+          blocks.addAll(heads.composite());
+          heads.fields().forEach(field -> blocks.addAll(field.heads()));
+        });
     Eviction eviction = markers.eviction();
     if (eviction != null) {
       blocks.addAll(eviction.heads());

@@ -73,18 +73,17 @@ final class AddressCheckClient implements DialBackClient {
       return;
     }
     SingleMessageReader.read(stream, DIAL_BACK_LIMIT, AddressCheckClient::nonce)
-        .whenComplete(
-            (nonce, failure) -> {
-              CompletableFuture<Multiaddr> request = nonce == null ? null : dialled.get(nonce);
-              if (request == null) {
-                stream.reset();
-                return;
-              }
-              request.complete(stream.connection().localAddress());
-              stream.write(MessageReader.frame(Bytes.EMPTY)); // status 0 is OK
-              stream.closeWrite();
-              stream.connection().loop().schedule(DIAL_BACK_LIMIT, stream::reset);
-            });
+        .whenComplete((nonce, failure) -> {
+          CompletableFuture<Multiaddr> request = nonce == null ? null : dialled.get(nonce);
+          if (request == null) {
+            stream.reset();
+            return;
+          }
+          request.complete(stream.connection().localAddress());
+          stream.write(MessageReader.frame(Bytes.EMPTY)); // status 0 is OK
+          stream.closeWrite();
+          stream.connection().loop().schedule(DIAL_BACK_LIMIT, stream::reset);
+        });
   }
 
   private static long nonce(Bytes message) {
@@ -106,12 +105,11 @@ final class AddressCheckClient implements DialBackClient {
     List<Bytes> encoded = addresses.stream().map(Multiaddr::toBytes).toList();
     return server
         .open(List.of(protocol()))
-        .thenCompose(
-            stream -> {
-              var exchange = new Exchange(stream, addresses.size());
-              stream.execute(() -> exchange.begin(new CheckMessage.Request(encoded, nonce)));
-              return exchange.response;
-            })
+        .thenCompose(stream -> {
+          var exchange = new Exchange(stream, addresses.size());
+          stream.execute(() -> exchange.begin(new CheckMessage.Request(encoded, nonce)));
+          return exchange.response;
+        })
         .thenCompose(response -> result(response, addresses, arrived))
         .whenComplete((result, failure) -> dialled.remove(nonce));
   }
@@ -128,11 +126,8 @@ final class AddressCheckClient implements DialBackClient {
       return CompletableFuture.completedStage(Map.of(address, false));
     }
     return TimeLimit.of(host.loop(), DIAL_BACK_LIMIT, arrived, late -> {})
-        .handle(
-            (local, failure) ->
-                local != null && isOfSameTransport(local, address)
-                    ? Map.of(address, true)
-                    : Map.of());
+        .handle((local, failure) ->
+            local != null && isOfSameTransport(local, address) ? Map.of(address, true) : Map.of());
   }
 
   /** Returns whether both addresses are of TCP, or both of UDP. The IPs differ behind a router. */

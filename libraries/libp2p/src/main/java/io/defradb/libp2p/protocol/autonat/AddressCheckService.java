@@ -241,11 +241,10 @@ public final class AddressCheckService {
             DIAL_LIMIT,
             dialler.host().connectAgain(peer, target.address, DIAL_LIMIT),
             Connection::close)
-        .handle(
-            (connection, failure) ->
-                connection == null
-                    ? CompletableFuture.completedStage(DialStatus.DIAL_ERROR)
-                    : dialBack(connection, target.nonce))
+        .handle((connection, failure) ->
+            connection == null
+                ? CompletableFuture.completedStage(DialStatus.DIAL_ERROR)
+                : dialBack(connection, target.nonce))
         .thenCompose(status -> status);
   }
 
@@ -258,21 +257,16 @@ public final class AddressCheckService {
     CompletionStage<Bytes> confirmed =
         connection
             .open(List.of(DIAL_BACK_PROTOCOL))
-            .thenCompose(
-                stream -> {
-                  stream.write(
-                      MessageReader.frame(new ProtobufWriter().fixed64(1, nonce).toBytes()));
-                  stream.closeWrite();
-                  return SingleMessageReader.read(stream, DIAL_BACK_LIMIT, response -> response);
-                });
-    return TimeLimit.of(host.loop(), DIAL_BACK_LIMIT, confirmed, late -> {})
-        .handle(
-            (response, failure) -> {
-              connection.close();
-              return failure == null || isReset(failure)
-                  ? DialStatus.OK
-                  : DialStatus.DIAL_BACK_ERROR;
+            .thenCompose(stream -> {
+              stream.write(MessageReader.frame(new ProtobufWriter().fixed64(1, nonce).toBytes()));
+              stream.closeWrite();
+              return SingleMessageReader.read(stream, DIAL_BACK_LIMIT, response -> response);
             });
+    return TimeLimit.of(host.loop(), DIAL_BACK_LIMIT, confirmed, late -> {})
+        .handle((response, failure) -> {
+          connection.close();
+          return failure == null || isReset(failure) ? DialStatus.OK : DialStatus.DIAL_BACK_ERROR;
+        });
   }
 
   private static boolean isReset(Throwable failure) {

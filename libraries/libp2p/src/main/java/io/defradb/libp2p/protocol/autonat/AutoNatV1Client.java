@@ -47,12 +47,11 @@ record AutoNatV1Client(PeerId self, ObservedAddresses observed) implements DialB
     }
     return server
         .open(List.of(protocol()))
-        .thenCompose(
-            stream -> {
-              stream.write(MessageReader.frame(new DialMessage.Request(self, asked).encode()));
-              return SingleMessageReader.read(stream, LIMIT, DialMessage::decode)
-                  .whenComplete((response, failure) -> end(stream));
-            })
+        .thenCompose(stream -> {
+          stream.write(MessageReader.frame(new DialMessage.Request(self, asked).encode()));
+          return SingleMessageReader.read(stream, LIMIT, DialMessage::decode)
+              .whenComplete((response, failure) -> end(stream));
+        })
         .thenApply(message -> results(asked, message));
   }
 

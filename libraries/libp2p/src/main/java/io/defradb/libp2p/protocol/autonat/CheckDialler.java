@@ -27,11 +27,10 @@ public final class CheckDialler {
    * @param random generates the key of the identity
    */
   public static CheckDialler of(NetworkHost main, SecureRandom random) {
-    return new CheckDialler(
-        () -> {
-          PrivateKey key = PrivateKey.generate(KeyType.ED25519, random);
-          return main.withIdentity(key, new NoiseSecurity(key, random));
-        });
+    return new CheckDialler(() -> {
+      PrivateKey key = PrivateKey.generate(KeyType.ED25519, random);
+      return main.withIdentity(key, new NoiseSecurity(key, random));
+    });
   }
 
   synchronized NetworkHost host() {

@@ -64,18 +64,16 @@ public final class DialBackService {
 
   private void opened(Stream stream) {
     SingleMessageReader.read(stream, REQUEST_LIMIT, DialMessage::decode)
-        .whenComplete(
-            (message, failure) -> {
-              if (message instanceof DialMessage.Request request) {
-                host.loop()
-                    .execute(
-                        () ->
-                            dial(stream.connection(), request)
-                                .thenAccept(response -> respond(stream, response)));
-              } else {
-                respond(stream, new DialMessage.Response(DialMessage.Status.BAD_REQUEST, null));
-              }
-            });
+        .whenComplete((message, failure) -> {
+          if (message instanceof DialMessage.Request request) {
+            host.loop()
+                .execute(() ->
+                    dial(stream.connection(), request)
+                        .thenAccept(response -> respond(stream, response)));
+          } else {
+            respond(stream, new DialMessage.Response(DialMessage.Status.BAD_REQUEST, null));
+          }
+        });
   }
 
   private static void respond(Stream stream, DialMessage.Response response) {
@@ -135,12 +133,11 @@ public final class DialBackService {
     Multiaddr address = left.next();
     return probe(peer, address)
         .handle((done, failure) -> failure == null)
-        .thenCompose(
-            isReached ->
-                isReached
-                    ? CompletableFuture.completedStage(
-                        new DialMessage.Response(DialMessage.Status.OK, address))
-                    : dialNext(peer, left));
+        .thenCompose(isReached ->
+            isReached
+                ? CompletableFuture.completedStage(
+                    new DialMessage.Response(DialMessage.Status.OK, address))
+                : dialNext(peer, left));
   }
 
   private CompletionStage<Void> probe(PeerId peer, Multiaddr address) {

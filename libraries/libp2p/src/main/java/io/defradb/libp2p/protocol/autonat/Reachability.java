@@ -233,10 +233,9 @@ public final class Reachability implements AutoCloseable {
         .get()
         .client
         .check(server.get().connection, due)
-        .whenComplete(
-            (results, failure) ->
-                host.loop()
-                    .execute(() -> answered(server.get(), results == null ? Map.of() : results)));
+        .whenComplete((results, failure) ->
+            host.loop()
+                .execute(() -> answered(server.get(), results == null ? Map.of() : results)));
     isAsking = true;
   }
 
@@ -275,12 +274,11 @@ public final class Reachability implements AutoCloseable {
     refused.removeIf(refusal -> !peers.contains(refusal.peer));
     List<PeerId> order = new ArrayList<>(asked);
     return clients.stream()
-        .flatMap(
-            client ->
-                usable.stream()
-                    .filter(open -> open.protocols().contains(client.protocol()))
-                    .sorted(Comparator.comparingInt(open -> order.indexOf(open.remotePeer())))
-                    .map(open -> new Server(open, client)))
+        .flatMap(client ->
+            usable.stream()
+                .filter(open -> open.protocols().contains(client.protocol()))
+                .sorted(Comparator.comparingInt(open -> order.indexOf(open.remotePeer())))
+                .map(open -> new Server(open, client)))
         .filter(server -> !refused.contains(server.refusal()))
         .findFirst();
   }
@@ -330,12 +328,11 @@ public final class Reachability implements AutoCloseable {
   @Override
   public void close() {
     host.loop()
-        .execute(
-            () -> {
-              isClosed = true;
-              if (timer != null) {
-                timer.cancel();
-              }
-            });
+        .execute(() -> {
+          isClosed = true;
+          if (timer != null) {
+            timer.cancel();
+          }
+        });
   }
 }

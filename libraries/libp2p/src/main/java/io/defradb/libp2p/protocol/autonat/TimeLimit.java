@@ -29,15 +29,14 @@ final class TimeLimit {
             () ->
                 result.completeExceptionally(
                     new DefraException(ErrorCode.PEER_TIMEOUT, "the peer took too long")));
-    work.whenComplete(
-        (value, failure) -> {
-          timer.cancel();
-          if (failure != null) {
-            result.completeExceptionally(failure);
-          } else if (!result.complete(value)) {
-            late.accept(value);
-          }
-        });
+    work.whenComplete((value, failure) -> {
+      timer.cancel();
+      if (failure != null) {
+        result.completeExceptionally(failure);
+      } else if (!result.complete(value)) {
+        late.accept(value);
+      }
+    });
     return result;
   }
 }

@@ -82,11 +82,10 @@ public final class Bitswap implements BlockExchange, AutoCloseable {
   @Override
   public void close() {
     BitswapVersion.ids().forEach(host::removeHandler);
-    loop.execute(
-        () -> {
-          isClosed = true;
-          List.copyOf(links.values()).forEach(this::remove);
-        });
+    loop.execute(() -> {
+      isClosed = true;
+      List.copyOf(links.values()).forEach(this::remove);
+    });
   }
 
   private final class Session implements BlockSession {
@@ -100,18 +99,17 @@ public final class Bitswap implements BlockExchange, AutoCloseable {
     @Override
     public CompletionStage<Bytes> fetch(Cid cid, Duration limit) {
       var fetch = new Fetch(cid, limit, group, new CompletableFuture<>());
-      loop.execute(
-          () -> {
-            if (isSessionClosed || isClosed) {
-              fetch
-                  .result()
-                  .completeExceptionally(
-                      new DefraException(ErrorCode.UNAVAILABLE, "the session is closed"));
-            } else {
-              updateWants(() -> wantList.fetch(fetch));
-              startTicking();
-            }
-          });
+      loop.execute(() -> {
+        if (isSessionClosed || isClosed) {
+          fetch
+              .result()
+              .completeExceptionally(
+                  new DefraException(ErrorCode.UNAVAILABLE, "the session is closed"));
+        } else {
+          updateWants(() -> wantList.fetch(fetch));
+          startTicking();
+        }
+      });
       return fetch.result();
     }
 
@@ -260,33 +258,30 @@ public final class Bitswap implements BlockExchange, AutoCloseable {
 
     @Override
     public void received(Stream stream, BitswapMessage message, Runnable done) {
-      loop.execute(
-          () -> {
-            handle(stream.remotePeer(), message);
-            done.run();
-          });
+      loop.execute(() -> {
+        handle(stream.remotePeer(), message);
+        done.run();
+      });
     }
 
     @Override
     public void receiving(Stream stream, boolean isInsideMessage) {
-      loop.execute(
-          () -> {
-            BitswapLink link = links.get(stream.remotePeer());
-            if (link != null) {
-              link.setInsideMessage(isInsideMessage);
-            }
-          });
+      loop.execute(() -> {
+        BitswapLink link = links.get(stream.remotePeer());
+        if (link != null) {
+          link.setInsideMessage(isInsideMessage);
+        }
+      });
     }
 
     @Override
     public void ended(Stream stream, DefraException reason) {
-      loop.execute(
-          () -> {
-            BitswapLink link = links.get(stream.remotePeer());
-            if (link != null) {
-              link.lost(stream, reason);
-            }
-          });
+      loop.execute(() -> {
+        BitswapLink link = links.get(stream.remotePeer());
+        if (link != null) {
+          link.lost(stream, reason);
+        }
+      });
     }
   }
 
@@ -299,15 +294,14 @@ public final class Bitswap implements BlockExchange, AutoCloseable {
     if (!links.containsKey(sender)) {
       return;
     }
-    updateWants(
-        () -> {
-          wantList.peerAdded(sender);
-          for (Block block : message.blocks()) {
-            boolean isRequested = wantList.received(sender, block);
-            (isRequested ? stats.received : stats.unasked).increment();
-          }
-          message.presences().forEach(presence -> wantList.received(sender, presence));
-        });
+    updateWants(() -> {
+      wantList.peerAdded(sender);
+      for (Block block : message.blocks()) {
+        boolean isRequested = wantList.received(sender, block);
+        (isRequested ? stats.received : stats.unasked).increment();
+      }
+      message.presences().forEach(presence -> wantList.received(sender, presence));
+    });
     server.received(sender, message.wants(), message.isFull());
   }
 }

@@ -147,12 +147,11 @@ final class WantList {
   private void sendCancels(BlockSearch blockSearch, PeerId sender) {
     blockSearch
         .requests()
-        .forEach(
-            (peer, request) -> {
-              if (!peer.equals(sender) || request.isRetried()) {
-                output.send(peer, Want.cancel(blockSearch.cid()));
-              }
-            });
+        .forEach((peer, request) -> {
+          if (!peer.equals(sender) || request.isRetried()) {
+            output.send(peer, Want.cancel(blockSearch.cid()));
+          }
+        });
   }
 
   void received(PeerId from, Presence presence) {

@@ -192,14 +192,12 @@ public final class HolePunching {
     boolean isSupported = relayed.protocols().contains(PROTOCOL);
     host.connectBeforePunching(new PeerAddresses(peer, host.peers().addresses(peer)))
         .handle((direct, failure) -> direct != null)
-        .thenCompose(
-            isDirect ->
-                isDirect || !isSupported
-                    ? CompletableFuture.completedStage(isDirect)
-                    : punch(relayed, 1))
-        .whenComplete(
-            (isDirect, failure) ->
-                host.loop().execute(() -> ended(peer, Boolean.TRUE.equals(isDirect))));
+        .thenCompose(isDirect ->
+            isDirect || !isSupported
+                ? CompletableFuture.completedStage(isDirect)
+                : punch(relayed, 1))
+        .whenComplete((isDirect, failure) ->
+            host.loop().execute(() -> ended(peer, Boolean.TRUE.equals(isDirect))));
   }
 
   private void ended(PeerId peer, boolean isDirect) {
@@ -225,11 +223,10 @@ public final class HolePunching {
         .thenCompose(stream -> PunchStream.run(stream, ownAddresses(), true))
         .thenCompose(addresses -> connect(relayed, addresses, true))
         .handle((direct, failure) -> direct != null || isDirect(relayed.remotePeer()))
-        .thenCompose(
-            isDirect ->
-                isDirect || attempt == ATTEMPTS_MAX || !relayed.isOpen()
-                    ? CompletableFuture.completedStage(isDirect)
-                    : punch(relayed, attempt + 1));
+        .thenCompose(isDirect ->
+            isDirect || attempt == ATTEMPTS_MAX || !relayed.isOpen()
+                ? CompletableFuture.completedStage(isDirect)
+                : punch(relayed, attempt + 1));
   }
 
   /** Handles a stream of the peer that was called through the relay. */
@@ -242,14 +239,13 @@ public final class HolePunching {
     }
     PunchStream.run(stream, ownAddresses(), false)
         .thenCompose(addresses -> connect(relayed, addresses, false))
-        .whenComplete(
-            (direct, failure) -> {
-              requested.release(peer);
-              if (failure != null) {
-                LOG.debug("An attempt to connect directly failed", failure);
-                host.loop().execute(() -> noteFailure(peer));
-              }
-            });
+        .whenComplete((direct, failure) -> {
+          requested.release(peer);
+          if (failure != null) {
+            LOG.debug("An attempt to connect directly failed", failure);
+            host.loop().execute(() -> noteFailure(peer));
+          }
+        });
   }
 
   /** Remembers that a peer stays relayed, unless one of its several attempts has worked. */

@@ -116,14 +116,13 @@ final class GossipLink {
     boolean isBurst = outbox.isBacklogged();
     stream
         .write(MessageReader.frame(frame))
-        .whenComplete(
-            (done, failure) -> {
-              if (isBurst) {
-                loop.run(() -> loop.schedule(BURST_PAUSE, () -> written(stream)));
-              } else {
-                loop.run(() -> written(stream));
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (isBurst) {
+            loop.run(() -> loop.schedule(BURST_PAUSE, () -> written(stream)));
+          } else {
+            loop.run(() -> written(stream));
+          }
+        });
   }
 
   private void written(Stream stream) {

@@ -136,11 +136,10 @@ public final class GossipSub implements PubSub, AutoCloseable {
               ErrorCode.TOO_LARGE, "message too large for a topic", "Length", data.length()));
     }
     SignedMessage message = signer.sign(topic, data);
-    return ask(
-        () -> {
-          endRest();
-          return router.publish(message, isMeant);
-        });
+    return ask(() -> {
+      endRest();
+      return router.publish(message, isMeant);
+    });
   }
 
   @Override
@@ -159,17 +158,16 @@ public final class GossipSub implements PubSub, AutoCloseable {
 
   @Override
   public CompletionStage<Map<String, Set<PeerId>>> subscribers(Collection<String> names) {
-    return ask(
-        () -> {
-          Map<String, Set<PeerId>> found = new HashMap<>();
-          for (String topic : names) {
-            Set<PeerId> peers = router.peers(topic);
-            if (!peers.isEmpty()) {
-              found.put(topic, peers);
-            }
-          }
-          return found;
-        });
+    return ask(() -> {
+      Map<String, Set<PeerId>> found = new HashMap<>();
+      for (String topic : names) {
+        Set<PeerId> peers = router.peers(topic);
+        if (!peers.isEmpty()) {
+          found.put(topic, peers);
+        }
+      }
+      return found;
+    });
   }
 
   @Override
@@ -190,15 +188,14 @@ public final class GossipSub implements PubSub, AutoCloseable {
 
   private <T> CompletionStage<T> ask(Supplier<T> question) {
     var answer = new CompletableFuture<T>();
-    loop.execute(
-        () -> {
-          try {
-            answer.complete(question.get());
-            output.flush();
-          } catch (DefraException e) {
-            answer.completeExceptionally(e);
-          }
-        });
+    loop.execute(() -> {
+      try {
+        answer.complete(question.get());
+        output.flush();
+      } catch (DefraException e) {
+        answer.completeExceptionally(e);
+      }
+    });
     return answer;
   }
 
@@ -212,13 +209,12 @@ public final class GossipSub implements PubSub, AutoCloseable {
   public void close() {
     topics.values().forEach(JoinedTopic::close);
     GossipProtocol.ids().forEach(host::removeHandler);
-    loop.execute(
-        () -> {
-          isClosed = true;
-          if (heartbeat != null) {
-            heartbeat.cancel();
-          }
-        });
+    loop.execute(() -> {
+      isClosed = true;
+      if (heartbeat != null) {
+        heartbeat.cancel();
+      }
+    });
   }
 
   /** Runs a decision of the router, then sends the resulting messages. */
@@ -330,15 +326,14 @@ public final class GossipSub implements PubSub, AutoCloseable {
   private void accept(Stream stream) {
     stream.growWindow(BURST_BYTES);
     stream.read(new GossipReader(stream, this::isWanted, this::received, stats));
-    loop.execute(
-        () -> {
-          GossipLink link = links.get(stream.remotePeer());
-          GossipProtocol protocol = GossipProtocol.byId(stream.protocol());
-          if (link != null && protocol != null) {
-            link.receivesOn(stream);
-            decide(() -> talk(link, stream.connection(), protocol));
-          }
-        });
+    loop.execute(() -> {
+      GossipLink link = links.get(stream.remotePeer());
+      GossipProtocol protocol = GossipProtocol.byId(stream.protocol());
+      if (link != null && protocol != null) {
+        link.receivesOn(stream);
+        decide(() -> talk(link, stream.connection(), protocol));
+      }
+    });
   }
 
   /** Returns whether a message is worth verifying. Thread-safe. */
@@ -347,14 +342,13 @@ public final class GossipSub implements PubSub, AutoCloseable {
   }
 
   private void received(Stream stream, Rpc rpc, Runnable done) {
-    loop.execute(
-        () -> {
-          try {
-            decide(() -> handle(stream.remotePeer(), rpc));
-          } finally {
-            done.run(); // otherwise reading from the peer would stay paused
-          }
-        });
+    loop.execute(() -> {
+      try {
+        decide(() -> handle(stream.remotePeer(), rpc));
+      } finally {
+        done.run(); // otherwise reading from the peer would stay paused
+      }
+    });
   }
 
   private void handle(PeerId sender, Rpc rpc) {
@@ -376,16 +370,14 @@ public final class GossipSub implements PubSub, AutoCloseable {
     TopicMessage received = message.toTopicMessage(sender);
     validations++;
     judge(topic.validator, received)
-        .whenComplete(
-            (verdict, failure) ->
-                loop.run(
-                    () -> {
-                      validations--;
-                      if (failure == null && verdict == Verdict.ACCEPT) {
-                        decide(() -> router.accepted(sender, message));
-                        deliver(topic, received);
-                      }
-                    }));
+        .whenComplete((verdict, failure) ->
+            loop.run(() -> {
+              validations--;
+              if (failure == null && verdict == Verdict.ACCEPT) {
+                decide(() -> router.accepted(sender, message));
+                deliver(topic, received);
+              }
+            }));
   }
 
   private static CompletionStage<Verdict> judge(Validator validator, TopicMessage message) {

@@ -102,12 +102,11 @@ record AddressReports(Map<Multiaddr, Set<Bytes>> exact, Map<Multiaddr, Set<Bytes
    */
   Set<Multiaddr> agreed(Set<Multiaddr> previous) {
     Set<Multiaddr> agreed = new LinkedHashSet<>();
-    exact.forEach(
-        (address, observers) -> {
-          if (observers.size() >= OBSERVERS_MIN || previous.contains(address)) {
-            agreed.add(address);
-          }
-        });
+    exact.forEach((address, observers) -> {
+      if (observers.size() >= OBSERVERS_MIN || previous.contains(address)) {
+        agreed.add(address);
+      }
+    });
     return agreed;
   }
 

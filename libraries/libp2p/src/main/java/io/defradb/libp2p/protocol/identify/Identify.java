@@ -155,15 +155,14 @@ public final class Identify {
   private void request(Connection connection) {
     connection
         .open(List.of(PROTOCOL))
-        .whenComplete(
-            (stream, failure) -> {
-              if (failure != null) {
-                LOG.debug("Requesting identify from a peer failed", failure);
-              } else {
-                read(stream, message -> store(connection, message));
-                stream.closeWrite();
-              }
-            });
+        .whenComplete((stream, failure) -> {
+          if (failure != null) {
+            LOG.debug("Requesting identify from a peer failed", failure);
+          } else {
+            read(stream, message -> store(connection, message));
+            stream.closeWrite();
+          }
+        });
   }
 
   private void readPush(Stream stream) {

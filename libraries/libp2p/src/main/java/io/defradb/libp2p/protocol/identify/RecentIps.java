@@ -43,14 +43,13 @@ final class RecentIps {
   boolean note(
       Collection<Multiaddr.Part> own, Map<Multiaddr.Part, Set<Bytes>> reported, long nowNanos) {
     Set<Multiaddr.Part> present = new LinkedHashSet<>(own);
-    reported.forEach(
-        (ip, observers) -> {
-          if (ips.contains(ip)
-              || present.contains(ip)
-              || observers.stream().anyMatch(it -> newIpLimiter.tryAcquire(it, nowNanos))) {
-            present.add(ip);
-          }
-        });
+    reported.forEach((ip, observers) -> {
+      if (ips.contains(ip)
+          || present.contains(ip)
+          || observers.stream().anyMatch(it -> newIpLimiter.tryAcquire(it, nowNanos))) {
+        present.add(ip);
+      }
+    });
     boolean hasNew = !ips.containsAll(present);
     ips.removeAll(present); // the latest are the last
     ips.addAll(present);

@@ -51,14 +51,13 @@ final class KadClient {
     host.peers().add(peer); // so that addresses in backoff are not dialled
     host.connect(new PeerAddresses(peer.id(), List.of()))
         .thenCompose(connection -> connection.open(List.of(settings.protocol())))
-        .whenComplete(
-            (stream, failure) -> {
-              if (failure != null) {
-                answer.completeExceptionally(failure);
-              } else {
-                write(stream, message, isLast, answer);
-              }
-            });
+        .whenComplete((stream, failure) -> {
+          if (failure != null) {
+            answer.completeExceptionally(failure);
+          } else {
+            write(stream, message, isLast, answer);
+          }
+        });
     return answer;
   }
 
@@ -69,14 +68,13 @@ final class KadClient {
       return;
     }
     var reader = new AnswerReader(stream, isLast ? message : null, answer);
-    answer.whenComplete(
-        (done, failure) -> {
-          if (failure == null) {
-            close(stream, reader.end);
-          } else {
-            stream.reset();
-          }
-        });
+    answer.whenComplete((done, failure) -> {
+      if (failure == null) {
+        close(stream, reader.end);
+      } else {
+        stream.reset();
+      }
+    });
     stream.read(reader);
     stream.write(MessageReader.frame(message.encode()));
     if (isLast) {

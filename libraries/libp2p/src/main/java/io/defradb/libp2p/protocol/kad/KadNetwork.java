@@ -156,13 +156,12 @@ final class KadNetwork implements AutoCloseable {
   /** Searches for a peer; fails with {@code PEER_UNREACHABLE} if no peer knows its addresses. */
   CompletionStage<PeerAddresses> find(PeerId peer) {
     return lookup(Search.ofPeer(peer))
-        .thenApply(
-            search -> {
-              if (search.found().isEmpty()) {
-                throw new DefraException(ErrorCode.PEER_UNREACHABLE, "routing: not found");
-              }
-              return search.found().get(0);
-            });
+        .thenApply(search -> {
+          if (search.found().isEmpty()) {
+            throw new DefraException(ErrorCode.PEER_UNREACHABLE, "routing: not found");
+          }
+          return search.found().get(0);
+        });
   }
 
   /** Returns the peers nearest to a key among those that responded. */
@@ -176,26 +175,25 @@ final class KadNetwork implements AutoCloseable {
    */
   CompletionStage<Integer> provide(Bytes key) {
     return closest(key)
-        .thenCompose(
-            peers -> {
-              var self = new PeerAddresses(host.id(), host.addresses());
-              var message =
-                  new KadMessage(
-                      KadMessage.Type.ADD_PROVIDER,
-                      key,
-                      null,
-                      List.of(),
-                      List.of(KadPeer.of(self, true)));
-              CompletionStage<Integer> informed = CompletableFuture.completedFuture(0);
-              for (PeerAddresses peer : peers) {
-                informed =
-                    client
-                        .send(peer, message)
-                        .handle((done, failure) -> failure == null ? 1 : 0)
-                        .thenCombine(informed, Integer::sum);
-              }
-              return informed;
-            });
+        .thenCompose(peers -> {
+          var self = new PeerAddresses(host.id(), host.addresses());
+          var message =
+              new KadMessage(
+                  KadMessage.Type.ADD_PROVIDER,
+                  key,
+                  null,
+                  List.of(),
+                  List.of(KadPeer.of(self, true)));
+          CompletionStage<Integer> informed = CompletableFuture.completedFuture(0);
+          for (PeerAddresses peer : peers) {
+            informed =
+                client
+                    .send(peer, message)
+                    .handle((done, failure) -> failure == null ? 1 : 0)
+                    .thenCombine(informed, Integer::sum);
+          }
+          return informed;
+        });
   }
 
   /** Returns at most {@code max} providers of the key, which may have left since. */
@@ -221,11 +219,10 @@ final class KadNetwork implements AutoCloseable {
         .forEach(peer -> lookup.heard(new PeerAddresses(peer, host.peers().addresses(peer))));
     EventLoop.Timer limit = loop.schedule(LOOKUP_LIMIT, () -> search.end(lookup.closest()));
     advance(lookup, search);
-    return result.whenComplete(
-        (done, failure) -> {
-          limit.cancel();
-          lookups--;
-        });
+    return result.whenComplete((done, failure) -> {
+      limit.cancel();
+      lookups--;
+    });
   }
 
   private void advance(Lookup lookup, Search search) {
@@ -235,20 +232,18 @@ final class KadNetwork implements AutoCloseable {
     for (PeerAddresses peer : lookup.next()) {
       client
           .request(peer, search.request())
-          .whenComplete(
-              (answer, failure) ->
-                  loop.run(
-                      () -> {
-                        if (failure == null) {
-                          lookup.answered(peer.id());
-                          table.add(peer.id());
-                          heard(lookup, search, peer.id(), answer);
-                        } else {
-                          lookup.failed(peer.id());
-                          table.remove(peer.id());
-                        }
-                        advance(lookup, search);
-                      }));
+          .whenComplete((answer, failure) ->
+              loop.run(() -> {
+                if (failure == null) {
+                  lookup.answered(peer.id());
+                  table.add(peer.id());
+                  heard(lookup, search, peer.id(), answer);
+                } else {
+                  lookup.failed(peer.id());
+                  table.remove(peer.id());
+                }
+                advance(lookup, search);
+              }));
     }
     if (lookup.isOver()) {
       search.end(lookup.closest());
@@ -344,12 +339,11 @@ final class KadNetwork implements AutoCloseable {
     if (settings.isServer()) {
       host.removeHandler(settings.protocol());
     }
-    loop.execute(
-        () -> {
-          isClosed = true;
-          if (refresh != null) {
-            refresh.cancel();
-          }
-        });
+    loop.execute(() -> {
+      isClosed = true;
+      if (refresh != null) {
+        refresh.cancel();
+      }
+    });
   }
 }

@@ -77,12 +77,11 @@ final class KadRecordStore {
     List<PeerAddresses> fresh = new ArrayList<>();
     providers
         .getOrDefault(key, Map.of())
-        .forEach(
-            (peer, since) -> {
-              if (now - since < Kademlia.PROVIDER_TTL.toNanos()) {
-                fresh.add(peers.getOrDefault(peer, new PeerAddresses(peer, List.of())));
-              }
-            });
+        .forEach((peer, since) -> {
+          if (now - since < Kademlia.PROVIDER_TTL.toNanos()) {
+            fresh.add(peers.getOrDefault(peer, new PeerAddresses(peer, List.of())));
+          }
+        });
     Collections.reverse(fresh);
     return fresh;
   }

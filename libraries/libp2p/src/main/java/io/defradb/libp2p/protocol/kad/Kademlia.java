@@ -44,24 +44,22 @@ public final class Kademlia implements PeerRouting, AutoCloseable {
   @Override
   public CompletionStage<PeerAddresses> find(PeerId peer) {
     var found = new CompletableFuture<PeerAddresses>();
-    loop.execute(
-        () -> {
-          var left = new AtomicInteger(networks.size());
-          for (KadNetwork network : networks) {
-            network
-                .find(peer)
-                .whenComplete(
-                    (at, failure) -> {
-                      if (failure == null) {
-                        found.complete(at);
-                      } else if (left.decrementAndGet() == 0) {
-                        found.completeExceptionally(
-                            new DefraException(
-                                ErrorCode.PEER_UNREACHABLE, "routing: not found", "PeerID", peer));
-                      }
-                    });
-          }
-        });
+    loop.execute(() -> {
+      var left = new AtomicInteger(networks.size());
+      for (KadNetwork network : networks) {
+        network
+            .find(peer)
+            .whenComplete((at, failure) -> {
+              if (failure == null) {
+                found.complete(at);
+              } else if (left.decrementAndGet() == 0) {
+                found.completeExceptionally(
+                    new DefraException(
+                        ErrorCode.PEER_UNREACHABLE, "routing: not found", "PeerID", peer));
+              }
+            });
+      }
+    });
     return found;
   }
 

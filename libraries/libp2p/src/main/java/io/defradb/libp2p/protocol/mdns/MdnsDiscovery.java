@@ -155,11 +155,10 @@ public final class MdnsDiscovery implements AutoCloseable {
       return;
     }
     host.loop()
-        .execute(
-            () -> {
-              waiting.decrementAndGet();
-              task.run();
-            });
+        .execute(() -> {
+          waiting.decrementAndGet();
+          task.run();
+        });
   }
 
   private void found(PeerAddresses peer) {
@@ -182,12 +181,11 @@ public final class MdnsDiscovery implements AutoCloseable {
       return;
     }
     host.connect(peer)
-        .whenComplete(
-            (connection, failure) ->
-                LOG.atDebug()
-                    .addKeyValue("PeerID", peer.id())
-                    .addKeyValue("IsConnected", failure == null)
-                    .log("Found a peer in the local network"));
+        .whenComplete((connection, failure) ->
+            LOG.atDebug()
+                .addKeyValue("PeerID", peer.id())
+                .addKeyValue("IsConnected", failure == null)
+                .log("Found a peer in the local network"));
   }
 
   /** Stops the discovery. Connections stay open. */
@@ -195,15 +193,14 @@ public final class MdnsDiscovery implements AutoCloseable {
   public void close() {
     group.close();
     host.loop()
-        .execute(
-            () -> {
-              isClosed = true;
-              if (query != null) {
-                query.cancel();
-              }
-              if (announcement != null) {
-                announcement.cancel();
-              }
-            });
+        .execute(() -> {
+          isClosed = true;
+          if (query != null) {
+            query.cancel();
+          }
+          if (announcement != null) {
+            announcement.cancel();
+          }
+        });
   }
 }

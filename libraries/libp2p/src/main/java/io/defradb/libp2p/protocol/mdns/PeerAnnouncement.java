@@ -93,11 +93,8 @@ final class PeerAnnouncement {
         .flatMap(entry -> ((DnsRecord.Texts) entry).texts().stream())
         .limit(ADDRESSES_MAX)
         .flatMap(text -> peer(text.toUtf8()).stream())
-        .forEach(
-            peer ->
-                found
-                    .computeIfAbsent(peer.id(), any -> new ArrayList<>())
-                    .addAll(peer.addresses()));
+        .forEach(peer ->
+            found.computeIfAbsent(peer.id(), any -> new ArrayList<>()).addAll(peer.addresses()));
     return found.entrySet().stream()
         .map(peer -> new PeerAddresses(peer.getKey(), peer.getValue()).toldFrom(sender))
         .filter(peer -> !peer.addresses().isEmpty())

@@ -29,12 +29,11 @@ final class RecentPeers {
    * @param open the peers to which a connection is open
    */
   boolean add(PeerId peer, Collection<PeerId> open, long nowNanos) {
-    dialledNanos.forEach(
-        (dialled, atNanos) -> {
-          if (open.contains(dialled)) {
-            connected.add(dialled);
-          }
-        });
+    dialledNanos.forEach((dialled, atNanos) -> {
+      if (open.contains(dialled)) {
+        connected.add(dialled);
+      }
+    });
     connected.retainAll(open);
     dialledNanos.values().removeIf(dialled -> nowNanos - dialled >= PAUSE.toNanos());
     return connected.size() < PEERS_MAX

@@ -61,15 +61,14 @@ public final class Ping {
             : previous.handle((duration, failure) -> null);
     previousEnded
         .thenCompose(any -> result.isDone() ? result : send(peer))
-        .whenComplete(
-            (duration, failure) -> {
-              latestPings.remove(peer, result);
-              if (failure == null) {
-                result.complete(duration);
-              } else {
-                result.completeExceptionally(failure);
-              }
-            });
+        .whenComplete((duration, failure) -> {
+          latestPings.remove(peer, result);
+          if (failure == null) {
+            result.complete(duration);
+          } else {
+            result.completeExceptionally(failure);
+          }
+        });
     return result.orTimeout(2 * TIMEOUT.toSeconds(), TimeUnit.SECONDS); // earlier pings delay it
   }
 
@@ -90,14 +89,13 @@ public final class Ping {
       stream.pause();
       stream
           .write(bytes)
-          .whenComplete(
-              (written, failure) -> {
-                if (failure == null) {
-                  stream.resume();
-                } else {
-                  stream.reset(); // a paused stream would stay open as long as the connection
-                }
-              });
+          .whenComplete((written, failure) -> {
+            if (failure == null) {
+              stream.resume();
+            } else {
+              stream.reset(); // a paused stream would stay open as long as the connection
+            }
+          });
     }
 
     @Override
@@ -126,15 +124,14 @@ public final class Ping {
 
     CompletionStage<Duration> send() {
       EventLoop loop = stream.connection().loop();
-      loop.run(
-          () -> {
-            EventLoop.Timer timer =
-                loop.schedule(TIMEOUT, () -> fail(ErrorCode.PEER_TIMEOUT, "ping timed out"));
-            var unused = roundTrip.whenComplete((duration, failure) -> timer.cancel());
-            sentNanos = loop.nanoTime();
-            stream.read(this);
-            stream.write(payload);
-          });
+      loop.run(() -> {
+        EventLoop.Timer timer =
+            loop.schedule(TIMEOUT, () -> fail(ErrorCode.PEER_TIMEOUT, "ping timed out"));
+        var unused = roundTrip.whenComplete((duration, failure) -> timer.cancel());
+        sentNanos = loop.nanoTime();
+        stream.read(this);
+        stream.write(payload);
+      });
       return roundTrip;
     }
 

@@ -80,14 +80,13 @@ final class Circuit {
       }
       from.pause();
       to.write(data)
-          .whenComplete(
-              (taken, failure) -> {
-                if (failure == null) {
-                  from.resume();
-                } else {
-                  cut();
-                }
-              });
+          .whenComplete((taken, failure) -> {
+            if (failure == null) {
+              from.resume();
+            } else {
+              cut();
+            }
+          });
     }
 
     @Override

@@ -118,10 +118,9 @@ public final class RelayFinder implements AutoCloseable {
   @Override
   public void close() {
     host.loop()
-        .execute(
-            () -> {
-              isNeeded = false;
-              stop();
-            });
+        .execute(() -> {
+          isNeeded = false;
+          stop();
+        });
   }
 }

@@ -102,28 +102,26 @@ public final class RelayReservations implements AutoCloseable {
    */
   public void add(PeerAddresses relay) {
     host.loop()
-        .execute(
-            () -> {
-              boolean isNew = !slots.containsKey(relay.id()) && !relay.id().equals(host.id());
-              if (isNew && slots.size() < RELAYS_MAX && !isClosed) {
-                var slot = new Slot(relay);
-                slots.put(relay.id(), slot);
-                request(slot);
-              }
-            });
+        .execute(() -> {
+          boolean isNew = !slots.containsKey(relay.id()) && !relay.id().equals(host.id());
+          if (isNew && slots.size() < RELAYS_MAX && !isClosed) {
+            var slot = new Slot(relay);
+            slots.put(relay.id(), slot);
+            request(slot);
+          }
+        });
   }
 
   /** Gives up the reservation at a relay. Thread-safe. */
   public void remove(PeerId relay) {
     host.loop()
-        .execute(
-            () -> {
-              Slot slot = slots.remove(relay);
-              if (slot != null) {
-                cancel(slot);
-                announce();
-              }
-            });
+        .execute(() -> {
+          Slot slot = slots.remove(relay);
+          if (slot != null) {
+            cancel(slot);
+            announce();
+          }
+        });
   }
 
   /** Returns the relays and their reservations. Thread-safe. */
@@ -155,25 +153,23 @@ public final class RelayReservations implements AutoCloseable {
     CompletableFuture.completedFuture(slot.relay) // so that any exception leads to a retry
         .thenCompose(host::connect)
         .thenCompose(RelayTransport::openHop)
-        .whenComplete(
-            (stream, failure) -> {
-              if (stream == null) {
-                host.loop().execute(() -> responded(slot, null, null, failure));
-              } else {
-                stream.execute(() -> send(slot, stream));
-              }
-            });
+        .whenComplete((stream, failure) -> {
+          if (stream == null) {
+            host.loop().execute(() -> responded(slot, null, null, failure));
+          } else {
+            stream.execute(() -> send(slot, stream));
+          }
+        });
   }
 
   private void send(Slot slot, Stream stream) {
     CircuitHandshakeReader.read(stream, REQUEST_LIMIT)
         .message()
         .thenApply(HopMessage::decode)
-        .whenComplete(
-            (response, failure) -> {
-              stream.reset();
-              host.loop().execute(() -> responded(slot, stream.connection(), response, failure));
-            });
+        .whenComplete((response, failure) -> {
+          stream.reset();
+          host.loop().execute(() -> responded(slot, stream.connection(), response, failure));
+        });
     stream.write(MessageReader.frame(HopMessage.RESERVE.encode()));
   }
 
@@ -287,10 +283,9 @@ public final class RelayReservations implements AutoCloseable {
   @Override
   public void close() {
     host.loop()
-        .execute(
-            () -> {
-              isClosed = true;
-              slots.values().forEach(RelayReservations::cancel);
-            });
+        .execute(() -> {
+          isClosed = true;
+          slots.values().forEach(RelayReservations::cancel);
+        });
   }
 }

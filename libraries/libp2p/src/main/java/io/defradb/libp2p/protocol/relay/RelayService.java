@@ -80,17 +80,15 @@ public final class RelayService implements AutoCloseable {
     first
         .message()
         .thenApply(HopMessage::decode)
-        .whenComplete(
-            (request, failure) ->
-                host.loop()
-                    .execute(
-                        () -> {
-                          if (failure != null) {
-                            respond(stream, HopMessage.status(RelayStatus.MALFORMED_MESSAGE));
-                          } else {
-                            handle(stream, first, request);
-                          }
-                        }));
+        .whenComplete((request, failure) ->
+            host.loop()
+                .execute(() -> {
+                  if (failure != null) {
+                    respond(stream, HopMessage.status(RelayStatus.MALFORMED_MESSAGE));
+                  } else {
+                    handle(stream, first, request);
+                  }
+                }));
   }
 
   private void handle(Stream stream, CircuitHandshakeReader first, HopMessage request) {
@@ -153,14 +151,13 @@ public final class RelayService implements AutoCloseable {
     connection
         .get()
         .open(List.of(RelayTransport.STOP_PROTOCOL))
-        .whenComplete(
-            (stop, failure) -> {
-              if (stop == null) {
-                failed(source, null, onEnd);
-              } else {
-                stop.execute(() -> forward(source, first, stop, onEnd));
-              }
-            });
+        .whenComplete((stop, failure) -> {
+          if (stop == null) {
+            failed(source, null, onEnd);
+          } else {
+            stop.execute(() -> forward(source, first, stop, onEnd));
+          }
+        });
   }
 
   private boolean isFull(PeerId peer) {
@@ -187,19 +184,18 @@ public final class RelayService implements AutoCloseable {
     response
         .message()
         .thenApply(StopMessage::decode)
-        .whenComplete(
-            (status, failure) -> {
-              if (failure != null || status.status() != RelayStatus.OK) {
-                failed(source, stop, onEnd);
-                return;
-              }
-              var circuit = new Circuit(source, stop, limits.circuit(), onEnd);
-              circuit.start(host.loop());
-              Bytes accepted = HopMessage.accepted(null, limits.circuit()).encode();
-              source.write(MessageReader.frame(accepted));
-              response.pass(circuit.fromOther());
-              source.execute(() -> first.pass(circuit.fromOne()));
-            });
+        .whenComplete((status, failure) -> {
+          if (failure != null || status.status() != RelayStatus.OK) {
+            failed(source, stop, onEnd);
+            return;
+          }
+          var circuit = new Circuit(source, stop, limits.circuit(), onEnd);
+          circuit.start(host.loop());
+          Bytes accepted = HopMessage.accepted(null, limits.circuit()).encode();
+          source.write(MessageReader.frame(accepted));
+          response.pass(circuit.fromOther());
+          source.execute(() -> first.pass(circuit.fromOne()));
+        });
     stop.write(
         MessageReader.frame(StopMessage.connect(source.remotePeer(), limits.circuit()).encode()));
   }

@@ -84,14 +84,13 @@ public final class RelayTransport implements Transport {
     var unused = dialled.whenComplete((pipe, failure) -> timer.cancel());
     connect(route.relay())
         .thenCompose(RelayTransport::openHop)
-        .whenComplete(
-            (stream, failure) -> {
-              if (stream == null) {
-                dialled.completeExceptionally(failure);
-              } else {
-                stream.execute(() -> request(stream, peer, limit, dialled));
-              }
-            });
+        .whenComplete((stream, failure) -> {
+          if (stream == null) {
+            dialled.completeExceptionally(failure);
+          } else {
+            stream.execute(() -> request(stream, peer, limit, dialled));
+          }
+        });
     return dialled;
   }
 
@@ -102,13 +101,12 @@ public final class RelayTransport implements Transport {
   private CompletionStage<Connection> connect(PeerAddresses relay) {
     EventLoop.Timer reported = host.loop().schedule(KNOWN_FIRST, () -> host.connectReported(relay));
     return host.connect(new PeerAddresses(relay.id(), List.of()))
-        .handle(
-            (connection, failure) -> {
-              reported.cancel();
-              return connection == null
-                  ? host.connectReported(relay)
-                  : CompletableFuture.completedStage(connection);
-            })
+        .handle((connection, failure) -> {
+          reported.cancel();
+          return connection == null
+              ? host.connectReported(relay)
+              : CompletableFuture.completedStage(connection);
+        })
         .thenCompose(stage -> stage);
   }
 
@@ -125,19 +123,18 @@ public final class RelayTransport implements Transport {
     first
         .message()
         .thenApply(HopMessage::decode)
-        .whenComplete(
-            (response, failure) -> {
-              if (failure != null || response.status() != RelayStatus.OK) {
-                stream.reset();
-                dialled.completeExceptionally(refused(response, failure));
-                return;
-              }
-              var pipe = new RelayedPipe(stream, response.limit());
-              first.pass(pipe);
-              if (!dialled.complete(pipe)) {
-                pipe.close();
-              }
-            });
+        .whenComplete((response, failure) -> {
+          if (failure != null || response.status() != RelayStatus.OK) {
+            stream.reset();
+            dialled.completeExceptionally(refused(response, failure));
+            return;
+          }
+          var pipe = new RelayedPipe(stream, response.limit());
+          first.pass(pipe);
+          if (!dialled.complete(pipe)) {
+            pipe.close();
+          }
+        });
     stream.write(MessageReader.frame(HopMessage.connect(peer).encode()));
   }
 
@@ -165,21 +162,20 @@ public final class RelayTransport implements Transport {
     first
         .message()
         .thenApply(StopMessage::decode)
-        .whenComplete(
-            (request, failure) -> {
-              if (failure != null) {
-                refuse(stream, RelayStatus.MALFORMED_MESSAGE);
-              } else if (request.type() != StopMessage.Type.CONNECT || request.peer() == null) {
-                refuse(stream, RelayStatus.UNEXPECTED_MESSAGE);
-              } else if (stream.connection().remoteAddress().isRelayed()) {
-                refuse(stream, RelayStatus.PERMISSION_DENIED);
-              } else {
-                send(stream, StopMessage.status(RelayStatus.OK).encode());
-                var pipe = new RelayedPipe(stream, request.limit());
-                first.pass(pipe);
-                host.accept(pipe);
-              }
-            });
+        .whenComplete((request, failure) -> {
+          if (failure != null) {
+            refuse(stream, RelayStatus.MALFORMED_MESSAGE);
+          } else if (request.type() != StopMessage.Type.CONNECT || request.peer() == null) {
+            refuse(stream, RelayStatus.UNEXPECTED_MESSAGE);
+          } else if (stream.connection().remoteAddress().isRelayed()) {
+            refuse(stream, RelayStatus.PERMISSION_DENIED);
+          } else {
+            send(stream, StopMessage.status(RelayStatus.OK).encode());
+            var pipe = new RelayedPipe(stream, request.limit());
+            first.pass(pipe);
+            host.accept(pipe);
+          }
+        });
   }
 
   private static void refuse(Stream stream, RelayStatus status) {

@@ -49,13 +49,12 @@ record ProxyDialer(HttpProxy proxy, TcpLoops loops, NameLookup names) {
       Bootstrap bootstrap, Multiaddr tcp, Duration limit, SocketLayer layer) {
     return names
         .find(Multiaddr.parse("/dns/" + proxy.host() + "/tcp/" + proxy.port()))
-        .handle(
-            (found, unknown) -> {
-              if (found == null) {
-                throw failure(proxy + " has an unknown name");
-              }
-              return new InetSocketAddress(found.get(0), proxy.port());
-            })
+        .handle((found, unknown) -> {
+          if (found == null) {
+            throw failure(proxy + " has an unknown name");
+          }
+          return new InetSocketAddress(found.get(0), proxy.port());
+        })
         .thenCompose(address -> tunnel(bootstrap, address, tcp, limit, layer));
   }
 
@@ -89,22 +88,20 @@ record ProxyDialer(HttpProxy proxy, TcpLoops loops, NameLookup names) {
                     channel.pipeline().addLast(early);
                     tunnel
                         .connectFuture()
-                        .addListener(
-                            done ->
-                                opened(
-                                    done,
-                                    channel,
-                                    () -> new TcpPipe(channel, tcp, layer, loops),
-                                    dialled));
+                        .addListener(done ->
+                            opened(
+                                done,
+                                channel,
+                                () -> new TcpPipe(channel, tcp, layer, loops),
+                                dialled));
                   }
                 })
             .connect(InetSocketAddress.createUnresolved(host(tcp), NameLookup.port(tcp)));
-    connecting.addListener(
-        connected -> {
-          if (!connected.isSuccess()) {
-            dialled.completeExceptionally(failure(describe(connected.cause())));
-          }
-        });
+    connecting.addListener(connected -> {
+      if (!connected.isSuccess()) {
+        dialled.completeExceptionally(failure(describe(connected.cause())));
+      }
+    });
     return dialled;
   }
 

@@ -99,15 +99,13 @@ public final class TcpSockets {
       Supplier<CompletionStage<Pipe>> first, Supplier<CompletionStage<Pipe>> second) {
     return first
         .get()
-        .exceptionallyCompose(
-            one ->
-                second
-                    .get()
-                    .exceptionally(
-                        other -> {
-                          throw new DefraException(
-                              ErrorCode.PEER_UNREACHABLE, reason(one) + "; then: " + reason(other));
-                        }));
+        .exceptionallyCompose(one ->
+            second
+                .get()
+                .exceptionally(other -> {
+                  throw new DefraException(
+                      ErrorCode.PEER_UNREACHABLE, reason(one) + "; then: " + reason(other));
+                }));
   }
 
   private static String reason(Throwable failure) {
@@ -165,9 +163,8 @@ public final class TcpSockets {
         connect(new InetSocketAddress(first, port), sources.apply(first), each, layer);
     for (InetAddress next : addresses.subList(1, addresses.size())) {
       dialled =
-          dialled.exceptionallyCompose(
-              failure ->
-                  connect(new InetSocketAddress(next, port), sources.apply(next), each, layer));
+          dialled.exceptionallyCompose(failure ->
+              connect(new InetSocketAddress(next, port), sources.apply(next), each, layer));
     }
     return dialled;
   }
@@ -181,10 +178,9 @@ public final class TcpSockets {
         .filter(listener -> listener.address().equals(layer.address(listener.tcp())))
         .map(TcpListener::bound)
         .filter(own -> own.getAddress() instanceof Inet4Address == target instanceof Inet4Address)
-        .filter(
-            own ->
-                own.getAddress().isLoopbackAddress() == target.isLoopbackAddress()
-                    || own.getAddress().isAnyLocalAddress())
+        .filter(own ->
+            own.getAddress().isLoopbackAddress() == target.isLoopbackAddress()
+                || own.getAddress().isAnyLocalAddress())
         .findFirst()
         .orElse(null);
   }
@@ -217,28 +213,27 @@ public final class TcpSockets {
     }
     ChannelFuture connecting =
         source == null ? bootstrap.connect(target) : bootstrap.connect(target, source);
-    connecting.addListener(
-        connected -> {
-          if (source != null && isOfSource(connected.cause())) {
-            connect(target, null, limit, layer).whenComplete(completing(dialled));
-            return;
-          }
-          if (!connected.isSuccess()) {
-            dialled.completeExceptionally(
-                new DefraException(
-                    ErrorCode.PEER_UNREACHABLE,
-                    "cannot connect",
-                    "Reason",
-                    String.valueOf(connected.cause().getMessage())));
-            return;
-          }
-          var pipe = new TcpPipe(connecting.channel(), layer, loops);
-          connecting.channel().pipeline().addLast(pipe);
-          connecting.channel().config().setAutoRead(true);
-          if (!dialled.complete(pipe)) {
-            connecting.channel().close();
-          }
-        });
+    connecting.addListener(connected -> {
+      if (source != null && isOfSource(connected.cause())) {
+        connect(target, null, limit, layer).whenComplete(completing(dialled));
+        return;
+      }
+      if (!connected.isSuccess()) {
+        dialled.completeExceptionally(
+            new DefraException(
+                ErrorCode.PEER_UNREACHABLE,
+                "cannot connect",
+                "Reason",
+                String.valueOf(connected.cause().getMessage())));
+        return;
+      }
+      var pipe = new TcpPipe(connecting.channel(), layer, loops);
+      connecting.channel().pipeline().addLast(pipe);
+      connecting.channel().config().setAutoRead(true);
+      if (!dialled.complete(pipe)) {
+        connecting.channel().close();
+      }
+    });
     return dialled;
   }
 

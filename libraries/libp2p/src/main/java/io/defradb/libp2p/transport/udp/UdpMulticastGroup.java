@@ -170,16 +170,15 @@ public final class UdpMulticastGroup implements MulticastGroup {
     }
     var next = newChannel();
     bind(next)
-        .addListener(
-            binding -> {
-              if (binding.isSuccess() && channel.isOpen()) {
-                channel.close();
-                channel = next;
-                joinAll(networks);
-              } else {
-                next.close(); // the next check tries again
-              }
-            });
+        .addListener(binding -> {
+          if (binding.isSuccess() && channel.isOpen()) {
+            channel.close();
+            channel = next;
+            joinAll(networks);
+          } else {
+            next.close(); // the next check tries again
+          }
+        });
   }
 
   /** Returns the usable interfaces, or the known ones if the system cannot list them now. */
@@ -212,15 +211,14 @@ public final class UdpMulticastGroup implements MulticastGroup {
   private void join(NetworkInterface network) {
     channel
         .joinGroup(group, network)
-        .addListener(
-            result -> {
-              if (!result.isSuccess()) {
-                LOG.atDebug()
-                    .addKeyValue("Interface", network.getName())
-                    .setCause(result.cause())
-                    .log("Cannot join a multicast group");
-              }
-            });
+        .addListener(result -> {
+          if (!result.isSuccess()) {
+            LOG.atDebug()
+                .addKeyValue("Interface", network.getName())
+                .setCause(result.cause())
+                .log("Cannot join a multicast group");
+          }
+        });
   }
 
   @Override

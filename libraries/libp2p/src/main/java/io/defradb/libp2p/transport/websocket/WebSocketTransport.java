@@ -63,9 +63,8 @@ public final class WebSocketTransport implements Transport {
     }
     try {
       return CompletableFuture.supplyAsync(tls.client(), blocking)
-          .thenCompose(
-              context ->
-                  sockets.dial(target.tcp(), limit, new ClientLayer(target, Optional.of(context))));
+          .thenCompose(context ->
+              sockets.dial(target.tcp(), limit, new ClientLayer(target, Optional.of(context))));
     } catch (RejectedExecutionException busy) {
       return CompletableFuture.failedStage(
           new DefraException(ErrorCode.BUSY, "too many name lookups are running", busy));

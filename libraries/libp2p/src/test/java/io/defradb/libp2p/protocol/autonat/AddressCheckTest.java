@@ -180,16 +180,15 @@ class AddressCheckTest {
             stream
                 .connection()
                 .open(List.of(AddressCheckService.DIAL_BACK_PROTOCOL))
-                .whenComplete(
-                    (back, refusal) -> {
-                      if (back != null) {
-                        back.write(
-                            MessageReader.frame(new ProtobufWriter().fixed64(1, nonce).toBytes()));
-                      }
-                      stream.write(
-                          MessageReader.frame(
-                              new CheckMessage.Response(Status.OK, 0, DialStatus.OK).encode()));
-                    }));
+                .whenComplete((back, refusal) -> {
+                  if (back != null) {
+                    back.write(
+                        MessageReader.frame(new ProtobufWriter().fixed64(1, nonce).toBytes()));
+                  }
+                  stream.write(
+                      MessageReader.frame(
+                          new CheckMessage.Response(Status.OK, 0, DialStatus.OK).encode()));
+                }));
     assertThat(check(OWN)).isEmpty();
   }
 

@@ -23,12 +23,11 @@ class RpcPropertyTest {
     JsonNode vectors = Vectors.file("net/pubsub");
     vectors
         .fieldNames()
-        .forEachRemaining(
-            name -> {
-              if (name.startsWith("rpc_")) {
-                frames.add(Bytes.hex(vectors.get(name).asText()));
-              }
-            });
+        .forEachRemaining(name -> {
+          if (name.startsWith("rpc_")) {
+            frames.add(Bytes.hex(vectors.get(name).asText()));
+          }
+        });
     for (int i = 0; i < 20_000; i++) {
       byte[] bytes = frames.get(random.nextInt(frames.size())).toArray();
       for (int turns = random.nextInt(6); turns >= 0; turns--) {

@@ -91,11 +91,10 @@ class RelayTest {
     assertThat(hidden.connections())
         .filteredOn(open -> open.remotePeer().equals(caller.id()))
         .singleElement()
-        .satisfies(
-            open -> {
-              assertThat(open.isLimited()).isTrue();
-              assertThat(open.isOutbound()).isFalse();
-            });
+        .satisfies(open -> {
+          assertThat(open.isLimited()).isTrue();
+          assertThat(open.isOutbound()).isFalse();
+        });
   }
 
   @Test
@@ -170,11 +169,10 @@ class RelayTest {
     runUntil(() -> !reservations.states().isEmpty());
     assertThat(reservations.states())
         .singleElement()
-        .satisfies(
-            state -> {
-              assertThat(state.addresses()).isEmpty();
-              assertThat(state.error()).isEqualTo("the peer is not a relay");
-            });
+        .satisfies(state -> {
+          assertThat(state.addresses()).isEmpty();
+          assertThat(state.error()).isEqualTo("the peer is not a relay");
+        });
   }
 
   @Test

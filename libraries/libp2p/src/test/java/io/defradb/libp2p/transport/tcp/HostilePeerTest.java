@@ -147,15 +147,14 @@ class HostilePeerTest {
       await()
           .atMost(PATIENCE)
           .pollInterval(Duration.ofMillis(1))
-          .until(
-              () -> {
-                try {
-                  socket.getOutputStream().write(nonsense);
-                  return ++sent[0] > 10_000;
-                } catch (IOException closed) {
-                  return true;
-                }
-              });
+          .until(() -> {
+            try {
+              socket.getOutputStream().write(nonsense);
+              return ++sent[0] > 10_000;
+            } catch (IOException closed) {
+              return true;
+            }
+          });
       assertThat(sent[0]).isLessThan(10_000);
     }
   }
@@ -212,13 +211,12 @@ class HostilePeerTest {
     Bytes chunk = Bytes.wrap(new byte[1 << 16]);
     for (int i = 0; i < 40; i++) {
       open(connection, Ping.PROTOCOL)
-          .ifPresent(
-              stream -> {
-                stream.pause();
-                for (int j = 0; j < 16; j++) {
-                  stream.write(chunk);
-                }
-              });
+          .ifPresent(stream -> {
+            stream.pause();
+            for (int j = 0; j < 16; j++) {
+              stream.write(chunk);
+            }
+          });
     }
     TcpHosts.await(friend.connect(TcpHosts.addresses(victim)));
     for (int i = 0; i < 20; i++) {

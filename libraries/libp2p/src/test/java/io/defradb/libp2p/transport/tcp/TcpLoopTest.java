@@ -40,11 +40,10 @@ class TcpLoopTest {
 
   @Test
   void givenAFailedRun_whenItsTimerIsCancelled_thenItIsNotRepeated() throws Exception {
-    loop.execute(
-        () -> {
-          EventLoop.Timer timer = loop.scheduleRecurring("Beating", Duration.ZERO, this::failOnce);
-          loop.schedule(Duration.ZERO, timer::cancel);
-        });
+    loop.execute(() -> {
+      EventLoop.Timer timer = loop.scheduleRecurring("Beating", Duration.ZERO, this::failOnce);
+      loop.schedule(Duration.ZERO, timer::cancel);
+    });
     pass(Duration.ZERO);
     pass(Duration.ofMillis(1_100));
 

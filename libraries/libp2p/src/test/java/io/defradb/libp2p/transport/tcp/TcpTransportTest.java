@@ -60,11 +60,10 @@ class TcpTransportTest {
       try (Socket peer = server.accept()) {
         var busy = new CompletableFuture<Void>();
         pipe.loop()
-            .execute(
-                () -> {
-                  busy.complete(null);
-                  await().atMost(PATIENCE).until(loops.executors()::isShuttingDown);
-                });
+            .execute(() -> {
+              busy.complete(null);
+              await().atMost(PATIENCE).until(loops.executors()::isShuttingDown);
+            });
         TcpHosts.await(busy);
 
         loops.close();
@@ -102,11 +101,10 @@ class TcpTransportTest {
       Pipe pipe = TcpHosts.await(accepted);
       byte[] much = new byte[16 << 20];
       pipe.loop()
-          .execute(
-              () -> {
-                pipe.write(much, 0, much.length);
-                pipe.close();
-              });
+          .execute(() -> {
+            pipe.write(much, 0, much.length);
+            pipe.close();
+          });
       await().atMost(PATIENCE).until(() -> isRejected(peer));
     }
   }

@@ -76,12 +76,10 @@ class ReclaimerTest {
   private static void evict(Replica replica, DocId docId) {
     replica
         .storeDatabase()
-        .remove(
-            removal -> {
-              removal.evict(
-                  removal.transaction().catalog().requireByName("Photo"), docId, NO_MARKER);
-              return true;
-            });
+        .remove(removal -> {
+          removal.evict(removal.transaction().catalog().requireByName("Photo"), docId, NO_MARKER);
+          return true;
+        });
   }
 
   private Reclaimer reclaimer(Replica replica) {

@@ -132,11 +132,9 @@ class RemovalTest {
   private void evict() {
     replica
         .storeDatabase()
-        .remove(
-            removal -> {
-              removal.evict(
-                  removal.transaction().catalog().requireByName("Stock"), docId, NO_MARKER);
-              return true;
-            });
+        .remove(removal -> {
+          removal.evict(removal.transaction().catalog().requireByName("Stock"), docId, NO_MARKER);
+          return true;
+        });
   }
 }

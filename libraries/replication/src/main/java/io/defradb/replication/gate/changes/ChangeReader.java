@@ -64,11 +64,8 @@ public final class ChangeReader implements AutoCloseable {
   public CompletionStage<Bytes> read(PeerAccess caller, PullRequest request) {
     return caller
         .readAs(null, view -> PageReader.isProtected(view.transaction(), request))
-        .thenCompose(
-            isProtected ->
-                isProtected
-                    ? caller.prove()
-                    : CompletableFuture.completedFuture(Principal.ANONYMOUS))
+        .thenCompose(isProtected ->
+            isProtected ? caller.prove() : CompletableFuture.completedFuture(Principal.ANONYMOUS))
         .thenCompose(principal -> respond(caller, principal, request));
   }
 
@@ -107,35 +104,32 @@ public final class ChangeReader implements AutoCloseable {
             .thenApplyAsync(
                 poll::read,
                 poll.isCatchingUp(skippedSeq) ? Workers.Lane.CATCH_UPS.of(workers) : workers)
-            .thenCompose(
-                result -> {
-                  if (!result.pause().isZero()
-                      && loop.nanoTime() - startNanos < RATE_WAIT_MAX.toNanos()) {
-                    loop.schedule(
-                        Collections.min(List.of(result.pause(), RATE_PAUSE_MAX)),
-                        () -> read(poll, 0, startNanos, deadlineNanos, response));
-                    return CompletableFuture.<Void>completedFuture(null);
-                  }
-                  Poll.Interest interest = result.interest();
-                  Duration left = Duration.ofNanos(deadlineNanos - loop.nanoTime());
-                  CompletionStage<Long> wait =
-                      interest == null || left.toNanos() <= 0
-                          ? CompletableFuture.completedFuture(LogWait.ENDED)
-                          : waits.await(poll.connection, interest, version, left);
-                  return wait.thenAccept(
-                      seq -> {
-                        if (seq == LogWait.ENDED) {
-                          response.complete(result.page());
-                        } else {
-                          read(poll, seq, startNanos, deadlineNanos, response);
-                        }
-                      });
-                })
-            .exceptionally(
-                failure -> {
-                  response.completeExceptionally(failure);
-                  return null;
-                });
+            .thenCompose(result -> {
+              if (!result.pause().isZero()
+                  && loop.nanoTime() - startNanos < RATE_WAIT_MAX.toNanos()) {
+                loop.schedule(
+                    Collections.min(List.of(result.pause(), RATE_PAUSE_MAX)),
+                    () -> read(poll, 0, startNanos, deadlineNanos, response));
+                return CompletableFuture.<Void>completedFuture(null);
+              }
+              Poll.Interest interest = result.interest();
+              Duration left = Duration.ofNanos(deadlineNanos - loop.nanoTime());
+              CompletionStage<Long> wait =
+                  interest == null || left.toNanos() <= 0
+                      ? CompletableFuture.completedFuture(LogWait.ENDED)
+                      : waits.await(poll.connection, interest, version, left);
+              return wait.thenAccept(seq -> {
+                if (seq == LogWait.ENDED) {
+                  response.complete(result.page());
+                } else {
+                  read(poll, seq, startNanos, deadlineNanos, response);
+                }
+              });
+            })
+            .exceptionally(failure -> {
+              response.completeExceptionally(failure);
+              return null;
+            });
   }
 
   @Override

@@ -89,10 +89,9 @@ public record Checkpoints(PeerId hub, List<String> collectionIds, List<Checkpoin
         IntStream.range(1, all.size() - 1)
             .boxed()
             .min(
-                Comparator.comparingDouble(
-                    i ->
-                        (all.get(i + 1).seq() - all.get(i - 1).seq())
-                            / (1.0 + Math.abs(newest - all.get(i).seq()))))
+                Comparator.comparingDouble(i ->
+                    (all.get(i + 1).seq() - all.get(i - 1).seq())
+                        / (1.0 + Math.abs(newest - all.get(i).seq()))))
             .orElseThrow();
     return IntStream.range(0, all.size()).filter(i -> i != needless).mapToObj(all::get).toList();
   }

@@ -67,11 +67,10 @@ final class LogWaits implements ConnectionListener, AutoCloseable {
     } else if (current.store != read.store) {
       changed();
     }
-    return wait.result.whenComplete(
-        (seq, never) -> {
-          timer.cancel();
-          remove(connection, wait);
-        });
+    return wait.result.whenComplete((seq, never) -> {
+      timer.cancel();
+      remove(connection, wait);
+    });
   }
 
   private synchronized void remove(Connection connection, LogWait wait) {

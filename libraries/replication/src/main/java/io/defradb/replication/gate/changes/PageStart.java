@@ -65,11 +65,10 @@ record PageStart(Start kind, List<Progress> progress) {
     return new PageStart(
         kind,
         ids.stream()
-            .map(
-                id -> {
-                  ListedCollection list = selection.list(id);
-                  return list == null ? Progress.beforeExisting(log.newestSeq()) : list.begin(now);
-                })
+            .map(id -> {
+              ListedCollection list = selection.list(id);
+              return list == null ? Progress.beforeExisting(log.newestSeq()) : list.begin(now);
+            })
             .toList());
   }
 

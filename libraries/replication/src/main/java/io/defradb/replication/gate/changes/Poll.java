@@ -120,27 +120,25 @@ final class Poll {
   private PullPage withoutOwn(PullPage page, Transaction transaction) {
     List<PullPage.Part> parts =
         page.parts().stream()
-            .map(
-                part ->
-                    part.isAccepted()
-                        ? new PullPage.Part(
-                            true,
-                            part.isListed(),
-                            part.error(),
-                            withoutOwn(part.matching(), transaction),
-                            withoutOwn(part.others(), transaction))
-                        : part)
+            .map(part ->
+                part.isAccepted()
+                    ? new PullPage.Part(
+                        true,
+                        part.isListed(),
+                        part.error(),
+                        withoutOwn(part.matching(), transaction),
+                        withoutOwn(part.others(), transaction))
+                    : part)
             .toList();
     return new PullPage(page.start(), page.position(), page.isMore(), parts);
   }
 
   private List<ChainHeads> withoutOwn(List<ChainHeads> chains, Transaction transaction) {
     return chains.stream()
-        .filter(
-            chain ->
-                !chain.heads().stream()
-                    .map(transaction.commits()::entry)
-                    .allMatch(entry -> entry.isPresent() && entry.get().origin().equals(client)))
+        .filter(chain ->
+            !chain.heads().stream()
+                .map(transaction.commits()::entry)
+                .allMatch(entry -> entry.isPresent() && entry.get().origin().equals(client)))
         .toList();
   }
 }

@@ -64,10 +64,9 @@ record PullPosition(
       return paced.stream().map(one -> new Progress(Math.min(one.seq, seq), one.next)).toList();
     }
     return IntStream.range(0, count)
-        .mapToObj(
-            i ->
-                new Progress(
-                    seq, i < collection ? null : i == collection ? next : ChainHeads.COLLECTION))
+        .mapToObj(i ->
+            new Progress(
+                seq, i < collection ? null : i == collection ? next : ChainHeads.COLLECTION))
         .toList();
   }
 

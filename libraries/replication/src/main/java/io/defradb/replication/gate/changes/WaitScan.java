@@ -105,17 +105,15 @@ final class WaitScan {
     return documents
         .computeIfAbsent(
             entry.seq(), any -> transaction.documents(Principal.NODE).get(collection, docId, true))
-        .map(
-            document ->
-                followed.filters().stream()
-                    .allMatch(
-                        json ->
-                            reader
-                                .views()
-                                .scopes()
-                                .test(collection, json, transaction.catalog())
-                                .orElseThrow()
-                                .matches(collection, document)))
+        .map(document ->
+            followed.filters().stream()
+                .allMatch(json ->
+                    reader
+                        .views()
+                        .scopes()
+                        .test(collection, json, transaction.catalog())
+                        .orElseThrow()
+                        .matches(collection, document)))
         .orElse(true);
   }
 }

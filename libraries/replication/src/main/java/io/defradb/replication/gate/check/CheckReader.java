@@ -51,15 +51,13 @@ public final class CheckReader {
   public static CollectionVersion require(Views views, PeerView view, String collectionId) {
     PeerRules rules = views.rules();
     return view.collection(collectionId)
-        .or(
-            () ->
-                view.transaction()
-                    .catalog()
-                    .activeById(collectionId)
-                    .filter(
-                        it ->
-                            rules.flows().flow(view.peer(), it).isPresent()
-                                || rules.admission().onlyReturns(view.peer(), it)))
+        .or(() ->
+            view.transaction()
+                .catalog()
+                .activeById(collectionId)
+                .filter(it ->
+                    rules.flows().flow(view.peer(), it).isPresent()
+                        || rules.admission().onlyReturns(view.peer(), it)))
         .orElseThrow(
             () -> new DefraException(ErrorCode.COLLECTION_NOT_FOUND, "collection not found"));
   }
@@ -68,22 +66,19 @@ public final class CheckReader {
   public static CompletionStage<Principal> identity(
       Views views, PeerAccess peer, String collectionId) {
     return peer.readAs(null, view -> view.passesPolicy(require(views, view, collectionId)))
-        .thenCompose(
-            isOpen ->
-                isOpen ? CompletableFuture.completedFuture(Principal.ANONYMOUS) : peer.identity());
+        .thenCompose(isOpen ->
+            isOpen ? CompletableFuture.completedFuture(Principal.ANONYMOUS) : peer.identity());
   }
 
   /** Runs a task with the heads that a peer has selected. */
   public <T> CompletionStage<T> read(
       PeerAccess peer, String collectionId, CheckedSet set, Function<HeadSet, T> task) {
     return identity(views, peer, collectionId)
-        .thenCompose(
-            identity ->
-                sets.read(
-                    snapshot ->
-                        shown(peer.view(snapshot, identity), collectionId, set.filter())
-                            .select(set),
-                    task));
+        .thenCompose(identity ->
+            sets.read(
+                snapshot ->
+                    shown(peer.view(snapshot, identity), collectionId, set.filter()).select(set),
+                task));
   }
 
   /** Tells a peer what this node holds of the documents that it names. */

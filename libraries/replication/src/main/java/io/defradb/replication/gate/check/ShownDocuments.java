@@ -103,10 +103,9 @@ final class ShownDocuments {
   }
 
   private boolean isWritten(Copy copy) {
-    return copy.hasOnlyHeads(
-        entry ->
-            view.hasDelivered(entry)
-                || memberDid.filter(did -> did.equals(entry.signer())).isPresent());
+    return copy.hasOnlyHeads(entry ->
+        view.hasDelivered(entry)
+            || memberDid.filter(did -> did.equals(entry.signer())).isPresent());
   }
 
   private boolean mayKnow(LogEntry entry) {

@@ -45,11 +45,10 @@ record StoredSums(long seq, SumIndex index) {
     out.varint(index.size());
     index
         .sums()
-        .forEach(
-            (start, sum) ->
-                out.prefixed(Bytes.wrap(DocIdRange.uuid(start)))
-                    .varint(sum.chains())
-                    .prefixed(Bytes.wrap(sum.total().toByteArray())));
+        .forEach((start, sum) ->
+            out.prefixed(Bytes.wrap(DocIdRange.uuid(start)))
+                .varint(sum.chains())
+                .prefixed(Bytes.wrap(sum.total().toByteArray())));
   }
 
   static @Nullable StoredSums read(LocalState local, String collectionId) {

@@ -218,18 +218,17 @@ final class SumIndex {
     chainsPerRange *= 2;
     Map<DocId, HeadSum> before = new TreeMap<>(sums);
     sums.clear();
-    before.forEach(
-        (start, sum) -> {
-          Map.Entry<DocId, HeadSum> last = sums.lastEntry();
-          if (last != null && last.getValue().chains() + sum.chains() <= chainsPerRange) {
-            sums.put(last.getKey(), last.getValue().plus(sum));
-            if (changed.remove(start)) {
-              changed.add(last.getKey());
-            }
-          } else {
-            sums.put(start, sum);
-          }
-        });
+    before.forEach((start, sum) -> {
+      Map.Entry<DocId, HeadSum> last = sums.lastEntry();
+      if (last != null && last.getValue().chains() + sum.chains() <= chainsPerRange) {
+        sums.put(last.getKey(), last.getValue().plus(sum));
+        if (changed.remove(start)) {
+          changed.add(last.getKey());
+        }
+      } else {
+        sums.put(start, sum);
+      }
+    });
   }
 
   /** Divides a range into parts while it is read. */

@@ -75,10 +75,9 @@ final class SumIndexes {
     generation = transaction.catalog().generation();
     indexes
         .entrySet()
-        .removeIf(
-            it ->
-                slices.containsKey(it.getKey())
-                    && (isStale || lag > ENTRIES_PER_TURN + it.getValue().chainsReadSinceStored()));
+        .removeIf(it ->
+            slices.containsKey(it.getKey())
+                && (isStale || lag > ENTRIES_PER_TURN + it.getValue().chainsReadSinceStored()));
     slices.keySet().retainAll(indexes.keySet());
     if (indexes.isEmpty()) {
       position = newest;
@@ -90,17 +89,11 @@ final class SumIndexes {
           || changes.all().stream().anyMatch(SumIndexes::isRemoval)) {
         indexes.clear(); // a removed entry may have changed any document
       }
-      indexes.forEach(
-          (key, index) ->
-              affecting(key, changes)
-                  .filter(it -> it.kind() != LogEntry.Kind.SCHEMA)
-                  .forEach(
-                      it ->
-                          note(
-                              it,
-                              collectionId(it, transaction.catalog()),
-                              key.collectionId,
-                              index)));
+      indexes.forEach((key, index) ->
+          affecting(key, changes)
+              .filter(it -> it.kind() != LogEntry.Kind.SCHEMA)
+              .forEach(it ->
+                  note(it, collectionId(it, transaction.catalog()), key.collectionId, index)));
     }
     position = end;
     return end == newest;
@@ -184,16 +177,15 @@ final class SumIndexes {
 
   /** Stores the sums for which many documents were read since they were last stored. */
   void storeLarge(Database database) {
-    indexes.forEach(
-        (key, index) -> {
-          if (key.viewer.isEmpty()
-              && index.isComplete()
-              && index.chainsReadSinceStored() >= storedFrom) {
-            index.markStored(); // a failure is not repeated at once
-            var sums = new StoredSums(position, index);
-            ConflictRetry.OWN.commit(
-                database, transaction -> sums.write(transaction.local(), key.collectionId));
-          }
-        });
+    indexes.forEach((key, index) -> {
+      if (key.viewer.isEmpty()
+          && index.isComplete()
+          && index.chainsReadSinceStored() >= storedFrom) {
+        index.markStored(); // a failure is not repeated at once
+        var sums = new StoredSums(position, index);
+        ConflictRetry.OWN.commit(
+            database, transaction -> sums.write(transaction.local(), key.collectionId));
+      }
+    });
   }
 }

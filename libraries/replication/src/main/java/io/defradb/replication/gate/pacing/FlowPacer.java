@@ -64,9 +64,8 @@ public final class FlowPacer {
         forget(new Key(peer, id));
       }
     }
-    unlimited.forEach(
-        (priority, same) ->
-            groups.add(new FlowGroup(same, priority, Duration.ZERO, FlowGroup.UNLIMITED)));
+    unlimited.forEach((priority, same) ->
+        groups.add(new FlowGroup(same, priority, Duration.ZERO, FlowGroup.UNLIMITED)));
     Collections.rotate(groups, turn);
     groups.sort(Comparator.comparingInt(FlowGroup::priority).reversed());
     return groups;

@@ -116,12 +116,11 @@ public record CommitProblems(
     String field =
         pending(cid).filter(commit -> docId != null && commit.encryption() == null).stream()
             .flatMap(commit -> commit.links().stream())
-            .filter(
-                link ->
-                    pending(link.cid())
-                        .map(Block::encryption)
-                        .filter(key -> merger.key(key) == null)
-                        .isPresent())
+            .filter(link ->
+                pending(link.cid())
+                    .map(Block::encryption)
+                    .filter(key -> merger.key(key) == null)
+                    .isPresent())
             .map(DagLink::name)
             .findFirst()
             .orElse("");
@@ -275,22 +274,16 @@ public record CommitProblems(
       if (field.heads().size() > 1) {
         field.heads().stream()
             .flatMap(head -> commits.entry(head).stream())
-            .filter(
-                it ->
-                    it.seq() < tip.seq()
-                        && it.origin().equals(tip.origin())
-                        && it.time().isAfter(start))
-            .forEach(
-                earlier ->
-                    earlier.conflicts().stream()
-                        .filter(conflict -> conflict.field().equals(field.fieldName()))
-                        .forEach(
-                            conflict ->
-                                addIfLost(
-                                    docId,
-                                    Objects.requireNonNull(earlier.cid()),
-                                    conflict,
-                                    problems)));
+            .filter(it ->
+                it.seq() < tip.seq()
+                    && it.origin().equals(tip.origin())
+                    && it.time().isAfter(start))
+            .forEach(earlier ->
+                earlier.conflicts().stream()
+                    .filter(conflict -> conflict.field().equals(field.fieldName()))
+                    .forEach(conflict ->
+                        addIfLost(
+                            docId, Objects.requireNonNull(earlier.cid()), conflict, problems)));
       }
     }
   }

@@ -57,10 +57,9 @@ public record CureCheck(Cure.Kind kind, String subject) {
   private static boolean hasWon(CommitReader commits, CollectionVersion collection, DocId docId) {
     return commits
         .heads(docId)
-        .filter(
-            heads ->
-                heads.fields().stream()
-                    .allMatch(it -> collection.isSecret(it.fieldName()) || hasWon(commits, it)))
+        .filter(heads ->
+            heads.fields().stream()
+                .allMatch(it -> collection.isSecret(it.fieldName()) || hasWon(commits, it)))
         .isPresent();
   }
 
@@ -69,10 +68,9 @@ public record CureCheck(Cure.Kind kind, String subject) {
         || field.heads().stream()
             .flatMap(head -> commits.entry(head).stream())
             .max(Comparator.comparingLong(LogEntry::seq))
-            .filter(
-                last ->
-                    last.conflicts().stream()
-                        .allMatch(it -> it.isWon() || !it.field().equals(field.fieldName())))
+            .filter(last ->
+                last.conflicts().stream()
+                    .allMatch(it -> it.isWon() || !it.field().equals(field.fieldName())))
             .isPresent();
   }
 

@@ -27,17 +27,12 @@ public final class MissingFieldKeys {
       return List.of();
     }
     return FieldKeys.of(transaction, collection).missingAfter(null, EXAMINED_MAX).stream()
-        .filter(
-            key ->
-                transaction
-                    .documents(Principal.NODE)
-                    .get(collection, key.docId(), false)
-                    .isPresent())
-        .flatMap(
-            key ->
-                currentBlock(transaction.commits(), key)
-                    .map(block -> problem(collection, key, block))
-                    .stream())
+        .filter(key ->
+            transaction.documents(Principal.NODE).get(collection, key.docId(), false).isPresent())
+        .flatMap(key ->
+            currentBlock(transaction.commits(), key)
+                .map(block -> problem(collection, key, block))
+                .stream())
         .toList();
   }
 

@@ -66,23 +66,22 @@ public final class PushFailures {
           Notice.UNREACHABLE, "this node cannot store the progress of the link: " + text);
     }
     return LinkException.find(failure)
-        .map(
-            link ->
-                switch (link.reason()) {
-                  case OTHER_PEER ->
-                      Problem.ofConnection(
-                          Notice.OTHER_PEER,
-                          text
-                              + ". Correct the address, or replace the replicator if the node has a"
-                              + " new key");
-                  case CLOCK -> Problem.ofConnection(Notice.WRONG_CLOCK, text);
-                  case RELAY_LIMIT ->
-                      Problem.ofConnection(
-                          Notice.RELAY_LIMIT,
-                          text
-                              + ". Connect the nodes directly, or upgrade the peer so that it"
-                              + " fetches large values in parts");
-                })
+        .map(link ->
+            switch (link.reason()) {
+              case OTHER_PEER ->
+                  Problem.ofConnection(
+                      Notice.OTHER_PEER,
+                      text
+                          + ". Correct the address, or replace the replicator if the node has a"
+                          + " new key");
+              case CLOCK -> Problem.ofConnection(Notice.WRONG_CLOCK, text);
+              case RELAY_LIMIT ->
+                  Problem.ofConnection(
+                      Notice.RELAY_LIMIT,
+                      text
+                          + ". Connect the nodes directly, or upgrade the peer so that it"
+                          + " fetches large values in parts");
+            })
         .orElseGet(() -> Problem.ofConnection(Notice.UNREACHABLE, text));
   }
 

@@ -133,18 +133,16 @@ public final class Warnings {
         changes = List.copyOf(waiting);
       }
       if (!changes.isEmpty()) {
-        change(
-            store -> {
-              store
-                  .notes()
-                  .forEach(
-                      (key, note) -> {
-                        if (hasExpired(note)) {
-                          store.endNote(key, null);
-                        }
-                      });
-              changes.forEach(it -> it.accept(store));
-            });
+        change(store -> {
+          store
+              .notes()
+              .forEach((key, note) -> {
+                if (hasExpired(note)) {
+                  store.endNote(key, null);
+                }
+              });
+          changes.forEach(it -> it.accept(store));
+        });
         synchronized (this) {
           waiting.subList(0, changes.size()).clear();
         }
@@ -173,10 +171,9 @@ public final class Warnings {
       BiFunction<Transaction, Collection<DocId>, List<DocId>> cured =
           (transaction, docIds) ->
               docIds.stream()
-                  .filter(
-                      docId ->
-                          CureCheck.of(named.getOrDefault(docId, Cure.NONE))
-                              .hasHappened(transaction, collection, docId))
+                  .filter(docId ->
+                      CureCheck.of(named.getOrDefault(docId, Cure.NONE))
+                          .hasHappened(transaction, collection, docId))
                   .toList();
       List<DocId> found = database.read(it -> cured.apply(it, named.keySet()));
       if (!found.isEmpty()) {
@@ -209,16 +206,14 @@ public final class Warnings {
     List<Warning> removed = list().stream().filter(warning -> ids.contains(warning.id())).toList();
     strayLenses.values().removeAll(removed);
     if (!removed.isEmpty()) {
-      change(
-          store ->
-              store
-                  .notes()
-                  .forEach(
-                      (key, note) -> {
-                        if (removed.contains(warning(key, note))) {
-                          store.endNote(key, null);
-                        }
-                      }));
+      change(store ->
+          store
+              .notes()
+              .forEach((key, note) -> {
+                if (removed.contains(warning(key, note))) {
+                  store.endNote(key, null);
+                }
+              }));
     }
     return removed;
   }

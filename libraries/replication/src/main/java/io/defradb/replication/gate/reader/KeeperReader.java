@@ -71,14 +71,13 @@ public final class KeeperReader {
     return caller
         .read(
             view -> view.collection(request.collectionId()).map(it -> admitted(view, it, request)))
-        .thenCompose(
-            admitted ->
-                caller.readAs(
-                    null,
-                    view ->
-                        admitted
-                            .map(it -> confirm(view, it, last))
-                            .orElseGet(() -> refuse(view, request, last))));
+        .thenCompose(admitted ->
+            caller.readAs(
+                null,
+                view ->
+                    admitted
+                        .map(it -> confirm(view, it, last))
+                        .orElseGet(() -> refuse(view, request, last))));
   }
 
   private Confirmed confirm(PeerView view, ConfirmationRequest request, Bytes last) {
@@ -172,25 +171,23 @@ public final class KeeperReader {
   public CompletionStage<List<Long>> heights(
       PeerAccess caller, String collectionId, DocId docId, List<Cid> heads, List<Cid> blocks) {
     return caller
-        .read(
-            view -> {
-              CollectionVersion collection = require(view, collectionId);
-              return heads.stream()
-                  .map(view.transaction().commits()::entry)
-                  .allMatch(
-                      head -> head.filter(it -> view.mayKnowAncestors(collection, it)).isPresent());
-            })
-        .thenCompose(
-            isKnown ->
-                caller.readAs(
-                    null,
-                    view ->
-                        Ancestry.heights(
-                            view.transaction(),
-                            require(view, collectionId),
-                            docId,
-                            isKnown ? heads : List.of(),
-                            blocks)));
+        .read(view -> {
+          CollectionVersion collection = require(view, collectionId);
+          return heads.stream()
+              .map(view.transaction().commits()::entry)
+              .allMatch(
+                  head -> head.filter(it -> view.mayKnowAncestors(collection, it)).isPresent());
+        })
+        .thenCompose(isKnown ->
+            caller.readAs(
+                null,
+                view ->
+                    Ancestry.heights(
+                        view.transaction(),
+                        require(view, collectionId),
+                        docId,
+                        isKnown ? heads : List.of(),
+                        blocks)));
   }
 
   /** Returns the summary of a state that the peer may read, or that it has written. */
@@ -210,11 +207,10 @@ public final class KeeperReader {
             transaction
                 .commits()
                 .entry(cid)
-                .filter(
-                    it ->
-                        docId.equals(it.docId())
-                            && (view.mayFetchBack(it)
-                                || (view.isHub() && it.origin() instanceof Origin.Remote)));
+                .filter(it ->
+                    docId.equals(it.docId())
+                        && (view.mayFetchBack(it)
+                            || (view.isHub() && it.origin() instanceof Origin.Remote)));
     long shared = view.scope(collection.collectionId()).lastSharedSeq(docId);
     long lastSeq =
         request.blocks().stream()
@@ -257,13 +253,12 @@ public final class KeeperReader {
   /** Returns the seconds since each commit was applied; 0 for an unknown commit. */
   public CompletionStage<List<Long>> ages(
       PeerAccess caller, String collectionId, List<Cid> commits) {
-    return caller.read(
-        view -> {
-          CollectionVersion collection = require(view, collectionId);
-          return commits.stream()
-              .map(cid -> known(view, collection, cid).map(this::age).orElse(0L))
-              .toList();
-        });
+    return caller.read(view -> {
+      CollectionVersion collection = require(view, collectionId);
+      return commits.stream()
+          .map(cid -> known(view, collection, cid).map(this::age).orElse(0L))
+          .toList();
+    });
   }
 
   private long age(LogEntry entry) {

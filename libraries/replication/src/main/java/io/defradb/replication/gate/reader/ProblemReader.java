@@ -50,17 +50,16 @@ public final class ProblemReader {
           .forEach(listed::add);
     }
     var examined = new AtomicInteger();
-    problems.scan(
-        field -> {
-          Optional<LogEntry> entry = transaction.commits().entry(field.block());
-          if ((!isOwnOnly || entry.filter(view::hasDelivered).isPresent())
-              && (view.scope(collectionId).contains(field.docId())
-                  || entry.filter(view::hasContributed).isPresent())
-              && view.mayName(collectionId, field.docId())) {
-            listed.add(problems.of(field));
-          }
-          return listed.size() < LISTED_MAX && examined.incrementAndGet() < EXAMINED_MAX;
-        });
+    problems.scan(field -> {
+      Optional<LogEntry> entry = transaction.commits().entry(field.block());
+      if ((!isOwnOnly || entry.filter(view::hasDelivered).isPresent())
+          && (view.scope(collectionId).contains(field.docId())
+              || entry.filter(view::hasContributed).isPresent())
+          && view.mayName(collectionId, field.docId())) {
+        listed.add(problems.of(field));
+      }
+      return listed.size() < LISTED_MAX && examined.incrementAndGet() < EXAMINED_MAX;
+    });
     return listed;
   }
 }

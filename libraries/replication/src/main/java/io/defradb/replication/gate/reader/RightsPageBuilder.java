@@ -200,11 +200,8 @@ final class RightsPageBuilder {
         .find(transaction, offer.collection(), docId)
         .map(rights -> limited(docId, rights))
         .filter(rights -> isClosedIncluded || !rights.isClosed())
-        .map(
-            rights ->
-                view.rights(offer.collection()).maySeeGrants(docId)
-                    ? rights
-                    : rights.withoutGrants())
+        .map(rights ->
+            view.rights(offer.collection()).maySeeGrants(docId) ? rights : rights.withoutGrants())
         .ifPresent(rights -> add(offer.collection().collectionId(), docId, rights));
   }
 

@@ -42,31 +42,27 @@ public final class RightsReader {
   public CompletionStage<RightsPage> lookUp(
       PeerAccess caller, String collectionId, List<DocId> docIds) {
     return caller
-        .read(
-            view ->
-                view
-                    .collection(collectionId)
-                    .filter(it -> it.policy() != null && !view.transaction().access().isExternal())
-                    .stream()
-                    .flatMap(
-                        collection -> docIds.stream().filter(view.rights(collection)::isNewReader))
-                    .toList())
-        .thenCompose(
-            copies ->
-                copies.isEmpty()
-                    ? CompletableFuture.completedFuture(null)
-                    : caller.readAs(
-                        null,
-                        view -> {
-                          known.recordCopies(view.peer(), collectionId, copies);
-                          return copies;
-                        }))
-        .thenCompose(
-            recorded ->
-                read(
-                    caller,
-                    (view, offers) ->
-                        new RightsPageBuilder(view, known, offers).lookup(collectionId, docIds)));
+        .read(view ->
+            view
+                .collection(collectionId)
+                .filter(it -> it.policy() != null && !view.transaction().access().isExternal())
+                .stream()
+                .flatMap(collection -> docIds.stream().filter(view.rights(collection)::isNewReader))
+                .toList())
+        .thenCompose(copies ->
+            copies.isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : caller.readAs(
+                    null,
+                    view -> {
+                      known.recordCopies(view.peer(), collectionId, copies);
+                      return copies;
+                    }))
+        .thenCompose(recorded ->
+            read(
+                caller,
+                (view, offers) ->
+                    new RightsPageBuilder(view, known, offers).lookup(collectionId, docIds)));
   }
 
   /**
@@ -107,16 +103,14 @@ public final class RightsReader {
       PeerAccess caller, BiFunction<PeerView, SortedMap<String, Offer>, RightsPage> task) {
     boolean wasRecording = known.isRecording();
     return caller
-        .read(
-            view -> {
-              SortedMap<String, Offer> offers = view.rightsOffers();
-              if (wasRecording || offers.isEmpty()) {
-                return CompletableFuture.completedFuture(task.apply(view, offers));
-              }
-              known
-                  .recordRevocations(); // before the next snapshot, so that no revocation is missed
-              return read(caller, task);
-            })
+        .read(view -> {
+          SortedMap<String, Offer> offers = view.rightsOffers();
+          if (wasRecording || offers.isEmpty()) {
+            return CompletableFuture.completedFuture(task.apply(view, offers));
+          }
+          known.recordRevocations(); // before the next snapshot, so that no revocation is missed
+          return read(caller, task);
+        })
         .thenCompose(page -> page);
   }
 }

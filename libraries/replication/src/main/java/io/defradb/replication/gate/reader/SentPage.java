@@ -104,13 +104,10 @@ public record SentPage(
       }
     }
     List<SentCommit> commits = new ArrayList<>();
-    sent.forEach(
-        (cid, entry) ->
-            named(view, entry)
-                .ifPresent(
-                    it ->
-                        commits.add(
-                            new SentCommit(it.collectionId(), it.name(), entry.docId(), cid))));
+    sent.forEach((cid, entry) ->
+        named(view, entry)
+            .ifPresent(it ->
+                commits.add(new SentCommit(it.collectionId(), it.name(), entry.docId(), cid))));
     return new SentPage(
         LogPosition.after(last, log),
         last < newest,

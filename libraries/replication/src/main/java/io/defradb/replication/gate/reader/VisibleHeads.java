@@ -48,13 +48,12 @@ public final class VisibleHeads {
         identity ->
             sets.read(snapshot -> select(peer.view(snapshot, identity), collectionId, use), task);
     return sets.query(snapshot -> access(peer.view(snapshot, null), collectionId))
-        .thenCompose(
-            access ->
-                switch (access) {
-                  case NONE -> CompletableFuture.completedFuture(task.apply(HeadSet.empty()));
-                  case OPEN -> read.apply(Principal.ANONYMOUS);
-                  case PROTECTED -> peer.identity().thenCompose(read);
-                });
+        .thenCompose(access ->
+            switch (access) {
+              case NONE -> CompletableFuture.completedFuture(task.apply(HeadSet.empty()));
+              case OPEN -> read.apply(Principal.ANONYMOUS);
+              case PROTECTED -> peer.identity().thenCompose(read);
+            });
   }
 
   private static Access access(PeerView view, String collectionId) {

@@ -57,11 +57,10 @@ public record WrittenDocuments(
       PeerView view, String collectionId, String filter, DocId from, List<DocId> docIds) {
     CollectionVersion collection =
         view.collection(collectionId)
-            .orElseThrow(
-                () ->
-                    new DefraException(
-                        ErrorCode.COLLECTION_NOT_FOUND,
-                        "the peer lacks the collection, or no flow exchanges it with this node"));
+            .orElseThrow(() ->
+                new DefraException(
+                    ErrorCode.COLLECTION_NOT_FOUND,
+                    "the peer lacks the collection, or no flow exchanges it with this node"));
     CommitReader commits = view.transaction().commits();
     Scope matching = view.requested(collection, filter);
     Scope flow = view.scope(collectionId);

@@ -62,11 +62,10 @@ record FilteredScope(
   @Override
   public long lastSharedSeq(DocId docId) {
     return find(docId)
-        .map(
-            document ->
-                matches(document)
-                    ? Long.MAX_VALUE
-                    : departures.find(new PastDocument(transaction, collection, document), test))
+        .map(document ->
+            matches(document)
+                ? Long.MAX_VALUE
+                : departures.find(new PastDocument(transaction, collection, document), test))
         .orElse(0L);
   }
 

@@ -109,24 +109,22 @@ public final class Accounting implements DeliveryProgress {
     return source
         .apply(transaction)
         .map(destinations -> Outbound.of(transaction, destinations, compiler, scopes, examined))
-        .orElseGet(
-            () ->
-                Outbound.ofReplicators(
-                    transaction, PushProgress.peers(transaction), compiler, scopes, examined));
+        .orElseGet(() ->
+            Outbound.ofReplicators(
+                transaction, PushProgress.peers(transaction), compiler, scopes, examined));
   }
 
   /** Returns the node's whole account. */
   public synchronized Account read() {
-    return database.read(
-        transaction -> {
-          Outbound outbound = outbound(transaction);
-          boolean isWithheld = isRevoked.getAsBoolean();
-          List<DerivedEntry> derived = derive(outbound, outbound, isWithheld);
-          return account(
-              isWithheld ? Backlog.Size.EMPTY : outbound.pending(),
-              entries(transaction, derived),
-              countAcknowledged(transaction, derived));
-        });
+    return database.read(transaction -> {
+      Outbound outbound = outbound(transaction);
+      boolean isWithheld = isRevoked.getAsBoolean();
+      List<DerivedEntry> derived = derive(outbound, outbound, isWithheld);
+      return account(
+          isWithheld ? Backlog.Size.EMPTY : outbound.pending(),
+          entries(transaction, derived),
+          countAcknowledged(transaction, derived));
+    });
   }
 
   /** Returns the newest own commit of each withheld entry, and of each collection's backlog. */
@@ -161,14 +159,13 @@ public final class Accounting implements DeliveryProgress {
         .entry(entry.lastSeq())
         .filter(OwnCommits::isOwn)
         .or(() -> ownHeads(transaction, entry).max(Comparator.comparingLong(LogEntry::seq)))
-        .map(
-            it ->
-                new NewestCommit(
-                    reason,
-                    entry.collection(),
-                    Objects.requireNonNull(it.docId()),
-                    Objects.requireNonNull(it.cid()),
-                    heads.size() <= NewestCommit.HEADS_MAX ? heads : List.of()));
+        .map(it ->
+            new NewestCommit(
+                reason,
+                entry.collection(),
+                Objects.requireNonNull(it.docId()),
+                Objects.requireNonNull(it.cid()),
+                heads.size() <= NewestCommit.HEADS_MAX ? heads : List.of()));
   }
 
   private static Stream<LogEntry> ownHeads(Transaction transaction, DerivedEntry entry) {
@@ -295,15 +292,14 @@ public final class Accounting implements DeliveryProgress {
       derived = derive(outbound, outbound, isRevoked.getAsBoolean());
       seq = transaction.log().newestSeq();
     }
-    return ConflictRetry.OWN.run(
-        () -> {
-          try (Transaction transaction = database.begin(false)) {
-            List<AccountEntry> entries =
-                new NoticeStore(transaction).acknowledge(isSelected, derived, seq);
-            transaction.commit();
-            return entries;
-          }
-        });
+    return ConflictRetry.OWN.run(() -> {
+      try (Transaction transaction = database.begin(false)) {
+        List<AccountEntry> entries =
+            new NoticeStore(transaction).acknowledge(isSelected, derived, seq);
+        transaction.commit();
+        return entries;
+      }
+    });
   }
 
   /** Returns the destinations that lack an overdue change. */
@@ -517,14 +513,13 @@ public final class Accounting implements DeliveryProgress {
     ConflictRetry.OWN.commit(
         database,
         transaction ->
-            changes.forEach(
-                (id, change) -> {
-                  DeliveryMarks old = DeliveryMarks.read(transaction.local(), id);
-                  DeliveryMarks next = change.apply(old);
-                  if (!next.equals(old)) {
-                    next.write(transaction.local(), id);
-                    next.removeCovered(transaction.local(), id);
-                  }
-                }));
+            changes.forEach((id, change) -> {
+              DeliveryMarks old = DeliveryMarks.read(transaction.local(), id);
+              DeliveryMarks next = change.apply(old);
+              if (!next.equals(old)) {
+                next.write(transaction.local(), id);
+                next.removeCovered(transaction.local(), id);
+              }
+            }));
   }
 }

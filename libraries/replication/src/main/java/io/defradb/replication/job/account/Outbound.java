@@ -53,15 +53,14 @@ final class Outbound {
       ExaminedLogs examined) {
     List<Backlog> backlogs =
         destinations.peers().stream()
-            .map(
-                peer ->
-                    Backlog.planned(
-                        transaction,
-                        peer.orElse(null),
-                        destinations.pushed(),
-                        compiler,
-                        scopes,
-                        examined))
+            .map(peer ->
+                Backlog.planned(
+                    transaction,
+                    peer.orElse(null),
+                    destinations.pushed(),
+                    compiler,
+                    scopes,
+                    examined))
             .toList();
     return new Outbound(transaction, destinations, backlogs, scopes);
   }

@@ -32,11 +32,10 @@ final class ReceivedWrites {
       Set<DocId> docIds = new TreeSet<>();
       int[] fields = {0};
       new CommitProblems(transaction, collection)
-          .scan(
-              field -> {
-                docIds.add(field.docId());
-                return ++fields[0] < COUNTED_MAX;
-              });
+          .scan(field -> {
+            docIds.add(field.docId());
+            return ++fields[0] < COUNTED_MAX;
+          });
       for (PendingCommit commit : waiting) {
         if (commit.docId() != null && commit.collectionId().equals(collection.collectionId())) {
           docIds.add(commit.docId());

@@ -165,12 +165,11 @@ final class WithheldRule {
     return seq <= marks.completeSeq()
         || seq <= DeliveryMarks.confirmedSeq(transaction.local(), collection.collectionId(), docId)
         || earlier.entrySet().stream()
-            .anyMatch(
-                mark ->
-                    seq <= mark.getValue()
-                        && scopes
-                            .matching(transaction, collection, mark.getKey())
-                            .wasShared(docId, seq, mark.getValue()));
+            .anyMatch(mark ->
+                seq <= mark.getValue()
+                    && scopes
+                        .matching(transaction, collection, mark.getKey())
+                        .wasShared(docId, seq, mark.getValue()));
   }
 
   /** Returns this node's creation of a deleted document, if nothing of it is known to be sent. */

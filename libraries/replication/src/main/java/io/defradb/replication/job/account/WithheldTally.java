@@ -159,27 +159,25 @@ final class WithheldTally {
 
   List<DerivedEntry> entries(String collection) {
     List<DerivedEntry> entries = new ArrayList<>();
-    groups.forEach(
-        (reason, group) ->
-            entries.add(
-                new DerivedEntry(
-                    reason,
-                    collection,
-                    group.named.size() + group.unnamed,
-                    List.copyOf(group.named.keySet()),
-                    group.lastSeq)));
+    groups.forEach((reason, group) ->
+        entries.add(
+            new DerivedEntry(
+                reason,
+                collection,
+                group.named.size() + group.unnamed,
+                List.copyOf(group.named.keySet()),
+                group.lastSeq)));
     return entries;
   }
 
   Bytes encode() {
     var out = new ByteSink().text(signature).varint(ruleSeq).varint(examinedSeq).bool(isStale);
     out.varint(groups.size());
-    groups.forEach(
-        (reason, group) -> {
-          out.text(reason.label()).varint(group.unnamed);
-          out.varint(group.firstSeq).varint(group.lastSeq).varint(group.named.size());
-          group.named.forEach((docId, seq) -> out.text(docId.text()).varint(seq));
-        });
+    groups.forEach((reason, group) -> {
+      out.text(reason.label()).varint(group.unnamed);
+      out.varint(group.firstSeq).varint(group.lastSeq).varint(group.named.size());
+      group.named.forEach((docId, seq) -> out.text(docId.text()).varint(seq));
+    });
     return Bytes.wrap(out.toBytes());
   }
 

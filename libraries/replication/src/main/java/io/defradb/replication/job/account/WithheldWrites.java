@@ -99,10 +99,9 @@ final class WithheldWrites {
   /** Returns the {@link WithheldTally#unsentCreations} of the last update. */
   Stream<LogEntry> unsentCreations(List<WithheldRule> rules) {
     return rules.stream()
-        .flatMap(
-            rule ->
-                find(rule.collection.collectionId()).stream()
-                    .flatMap(tally -> tally.unsentCreations(rule)));
+        .flatMap(rule ->
+            find(rule.collection.collectionId()).stream()
+                .flatMap(tally -> tally.unsentCreations(rule)));
   }
 
   /** Notes that documents have left the tallies without an entry in the log. */

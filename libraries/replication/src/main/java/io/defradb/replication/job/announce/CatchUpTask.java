@@ -130,10 +130,9 @@ final class CatchUpTask {
     }
     Step step = read();
     return subscribed(step.changes)
-        .thenCompose(
-            changes ->
-                heads(changes)
-                    .thenApplyAsync(heads -> compared(step, changes, heads), services.scheduler()));
+        .thenCompose(changes ->
+            heads(changes)
+                .thenApplyAsync(heads -> compared(step, changes, heads), services.scheduler()));
   }
 
   private Step read() {

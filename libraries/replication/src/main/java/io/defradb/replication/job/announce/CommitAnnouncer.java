@@ -131,11 +131,10 @@ public final class CommitAnnouncer implements AutoCloseable {
   private CompletionStage<Outcome> run() {
     List<DirectAnnouncements.Change> changes = new ArrayList<>();
     failure = null;
-    attempt(
-        () -> {
-          throttle.takeDue(loop.nanoTime()).forEach(this::announceHeldBack);
-          readLog(changes);
-        });
+    attempt(() -> {
+      throttle.takeDue(loop.nanoTime()).forEach(this::announceHeldBack);
+      readLog(changes);
+    });
     CompletionStage<Void> published = publishSubscribed();
     return (changes.isEmpty() ? published : published.thenCompose(done -> direct.announce(changes)))
         .handle((done, unsent) -> failure == null ? next() : Outcome.failed(failure));

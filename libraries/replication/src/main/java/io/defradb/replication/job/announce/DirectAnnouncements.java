@@ -54,11 +54,10 @@ record DirectAnnouncements(
   CompletionStage<Void> announce(List<Change> changes) {
     return topics
         .subscribers(changes.stream().flatMap(Change::ids).toList())
-        .thenCompose(
-            found ->
-                changes.stream().noneMatch(it -> it.isSubscribed(found))
-                    ? CompletableFuture.completedFuture(null)
-                    : CompletableFuture.runAsync(() -> push(changes, found), workers));
+        .thenCompose(found ->
+            changes.stream().noneMatch(it -> it.isSubscribed(found))
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.runAsync(() -> push(changes, found), workers));
   }
 
   private void push(List<Change> changes, Function<String, Set<PeerId>> found) {

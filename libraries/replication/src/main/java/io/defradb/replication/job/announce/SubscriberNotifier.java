@@ -46,18 +46,17 @@ final class SubscriberNotifier {
   void notifySubscribers(PushLog log, boolean isAnnounced, boolean isOpenToAll) {
     topics
         .subscribersOf(log)
-        .thenAccept(
-            peers -> {
-              for (PeerId peer : peers) {
-                if (connectedSubscribers.fetchesOnlyMissing(peer)) {
-                  if (!isAnnounced) {
-                    connectedSubscribers.call(peer, log);
-                  }
-                } else if (isOpenToAll) {
-                  notifySlowPeer(peer, log, isAnnounced);
-                }
+        .thenAccept(peers -> {
+          for (PeerId peer : peers) {
+            if (connectedSubscribers.fetchesOnlyMissing(peer)) {
+              if (!isAnnounced) {
+                connectedSubscribers.call(peer, log);
               }
-            });
+            } else if (isOpenToAll) {
+              notifySlowPeer(peer, log, isAnnounced);
+            }
+          }
+        });
   }
 
   private void notifySlowPeer(PeerId peer, PushLog log, boolean isAnnounced) {

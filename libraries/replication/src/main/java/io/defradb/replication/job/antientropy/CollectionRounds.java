@@ -52,13 +52,12 @@ final class CollectionRounds {
    */
   CompletionStage<Boolean> run(Collection<ExchangedCollection> collections) {
     var round = new Round();
-    loop.execute(
-        () -> {
-          collections.stream()
-              .filter(collection -> !slow.contains(collection.collectionId()))
-              .forEach(round.waiting::add);
-          round.startNext();
-        });
+    loop.execute(() -> {
+      collections.stream()
+          .filter(collection -> !slow.contains(collection.collectionId()))
+          .forEach(round.waiting::add);
+      round.startNext();
+    });
     return round.result;
   }
 
@@ -91,15 +90,13 @@ final class CollectionRounds {
       var unused =
           exchange
               .apply(collection)
-              .whenComplete(
-                  (isFruitless, thrown) ->
-                      loop.execute(
-                          () -> {
-                            timer.cancel();
-                            if (!slow.remove(id)) {
-                              ended(isFruitless, thrown);
-                            }
-                          }));
+              .whenComplete((isFruitless, thrown) ->
+                  loop.execute(() -> {
+                    timer.cancel();
+                    if (!slow.remove(id)) {
+                      ended(isFruitless, thrown);
+                    }
+                  }));
     }
 
     private void continueWithout(String collectionId) {

@@ -62,9 +62,8 @@ final class DocumentCollections {
       Transaction transaction, Set<String> collectionIds, Set<DocId> docIds) {
     Map<DocId, CollectionVersion> found = find(transaction, docIds);
     Map<String, List<DocId>> stored = new HashMap<>();
-    found.forEach(
-        (docId, collection) ->
-            stored.computeIfAbsent(collection.collectionId(), any -> new ArrayList<>()).add(docId));
+    found.forEach((docId, collection) ->
+        stored.computeIfAbsent(collection.collectionId(), any -> new ArrayList<>()).add(docId));
     List<DocId> absent =
         docIds.stream()
             .filter(id -> !found.containsKey(id) && DocumentKey.uuid(id) != null)

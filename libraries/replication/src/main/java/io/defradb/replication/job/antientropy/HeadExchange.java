@@ -136,13 +136,12 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
 
   private CompletionStage<Outcome> readAhead() {
     return sets.query(HeadExchange::comparedCollections)
-        .thenCompose(
-            found ->
-                CompletableFuture.allOf(
-                    found.stream()
-                        .map(id -> sets.read(transaction -> all(transaction, id), any -> true))
-                        .map(CompletionStage::toCompletableFuture)
-                        .toArray(CompletableFuture[]::new)))
+        .thenCompose(found ->
+            CompletableFuture.allOf(
+                found.stream()
+                    .map(id -> sets.read(transaction -> all(transaction, id), any -> true))
+                    .map(CompletionStage::toCompletableFuture)
+                    .toArray(CompletableFuture[]::new)))
         .thenApply(done -> new Outcome.Repeat(READ_PAUSE));
   }
 
@@ -181,18 +180,16 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
    */
   private CompletionStage<Boolean> exchange(
       PeerId peer, CollectionRounds rounds, QuietRounds quiet) {
-    return sets.query(
-            transaction ->
-                Map.entry(collections(transaction, peer), transaction.catalog().generation()))
-        .thenCompose(
-            found -> {
-              List<ExchangedCollection> collections = found.getKey();
-              boolean isOfDocuments =
-                  collections.stream().anyMatch(next -> next.compared() != DocumentSubset.ALL);
-              return quiet
-                  .run(collections, found.getValue(), () -> rounds.run(collections))
-                  .thenApply(isNow -> isNow && !isOfDocuments);
-            });
+    return sets.query(transaction ->
+            Map.entry(collections(transaction, peer), transaction.catalog().generation()))
+        .thenCompose(found -> {
+          List<ExchangedCollection> collections = found.getKey();
+          boolean isOfDocuments =
+              collections.stream().anyMatch(next -> next.compared() != DocumentSubset.ALL);
+          return quiet
+              .run(collections, found.getValue(), () -> rounds.run(collections))
+              .thenApply(isNow -> isNow && !isOfDocuments);
+        });
   }
 
   private List<ExchangedCollection> collections(Transaction transaction, PeerId peer) {
@@ -203,13 +200,12 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
     Set<String> withheld = progress.withheld();
     return transaction.catalog().active().stream()
         .map(CollectionVersion::collectionId)
-        .map(
-            id ->
-                new ExchangedCollection(
-                    id,
-                    documents.apply(id),
-                    progress.exchangesHeads(id, offersOnce()) && !isPartial(transaction, id),
-                    withheld))
+        .map(id ->
+            new ExchangedCollection(
+                id,
+                documents.apply(id),
+                progress.exchangesHeads(id, offersOnce()) && !isPartial(transaction, id),
+                withheld))
         .filter(collection -> !collection.compared().isEmpty())
         .filter(collection -> !isPostponed(collection, progress))
         .toList();
@@ -237,11 +233,10 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
       return CompletableFuture.completedFuture(false);
     }
     return exchange(peer, collection, DocumentSubset.OWN)
-        .thenApply(
-            isFruitless -> {
-              offered.add(collection.collectionId());
-              return false;
-            });
+        .thenApply(isFruitless -> {
+          offered.add(collection.collectionId());
+          return false;
+        });
   }
 
   private CompletionStage<Boolean> exchange(
@@ -287,12 +282,11 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
               return CompletableFuture.completedFuture(differences.size() < max);
             })
         .run()
-        .thenApply(
-            done ->
-                differences.stream()
-                    .sorted(Comparator.comparing(HeadDifference::docId))
-                    .limit(max)
-                    .toList());
+        .thenApply(done ->
+            differences.stream()
+                .sorted(Comparator.comparing(HeadDifference::docId))
+                .limit(max)
+                .toList());
   }
 
   /** Ends running scans. */

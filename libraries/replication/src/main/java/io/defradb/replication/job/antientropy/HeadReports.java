@@ -33,10 +33,9 @@ public record HeadReports(HeadSets sets) {
   private CompletionStage<Boolean> addDigest(
       CollectionVersion collection, List<CollectionDigest> digests) {
     return sets.query(transaction -> hashUnapplied(transaction, collection))
-        .thenCompose(
-            hash ->
-                sets.read(
-                    any -> HeadSelection.all(collection), heads -> digest(collection, heads, hash)))
+        .thenCompose(hash ->
+            sets.read(
+                any -> HeadSelection.all(collection), heads -> digest(collection, heads, hash)))
         .thenApply(digests::add);
   }
 

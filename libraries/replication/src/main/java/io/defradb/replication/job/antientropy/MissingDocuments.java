@@ -77,11 +77,10 @@ final class MissingDocuments {
     InFlightCommits.Claim claim = claims.claim(chains);
     EventLoop.Timer timer = loop.schedule(CLAIM_LIMIT, claim::release);
     return fetch(peer, collectionId, claim)
-        .whenComplete(
-            (done, failure) -> {
-              timer.cancel();
-              claim.release();
-            })
+        .whenComplete((done, failure) -> {
+          timer.cancel();
+          claim.release();
+        })
         .thenApply(now -> new Fetched(now, fetchLater(peer, collectionId, claim)));
   }
 
@@ -102,11 +101,10 @@ final class MissingDocuments {
     }
     try {
       return CompletableFuture.supplyAsync(() -> find(peer, collectionId, claim.own()), workers)
-          .thenCompose(
-              missing ->
-                  missing.isEmpty()
-                      ? CompletableFuture.completedFuture(FetchCount.NONE)
-                      : fetch(peer, missing.get()));
+          .thenCompose(missing ->
+              missing.isEmpty()
+                  ? CompletableFuture.completedFuture(FetchCount.NONE)
+                  : fetch(peer, missing.get()));
     } catch (RejectedExecutionException full) {
       return CompletableFuture.completedFuture(new FetchCount(0, true));
     }
@@ -115,22 +113,21 @@ final class MissingDocuments {
   private CompletionStage<FetchCount> fetch(PeerId peer, Missing missing) {
     return fetcher
         .fetch(peer, missing.collection, missing.documents)
-        .thenApply(
-            results -> {
-              int applied = 0;
-              boolean isBusy = false;
-              for (int i = 0; i < results.size(); i++) {
-                FetchedDocument result = results.get(i);
-                if (result.state() == FetchedDocument.State.APPLIED) {
-                  applied++;
-                } else if (result.isBusy()) {
-                  isBusy = true;
-                } else {
-                  noteFailure(peer, missing.documents.get(i));
-                }
-              }
-              return new FetchCount(applied, isBusy);
-            });
+        .thenApply(results -> {
+          int applied = 0;
+          boolean isBusy = false;
+          for (int i = 0; i < results.size(); i++) {
+            FetchedDocument result = results.get(i);
+            if (result.state() == FetchedDocument.State.APPLIED) {
+              applied++;
+            } else if (result.isBusy()) {
+              isBusy = true;
+            } else {
+              noteFailure(peer, missing.documents.get(i));
+            }
+          }
+          return new FetchCount(applied, isBusy);
+        });
   }
 
   private void noteFailure(PeerId peer, DocumentHeads document) {

@@ -58,10 +58,9 @@ final class QuietRounds {
       List<ExchangedCollection> collections, long catalogGeneration, boolean follows) {
     List<ExchangedCollection> now =
         collections.stream()
-            .map(
-                it ->
-                    new ExchangedCollection(
-                        it.collectionId(), it.followed(), it.isReplicated(), Set.of()))
+            .map(it ->
+                new ExchangedCollection(
+                    it.collectionId(), it.followed(), it.isReplicated(), Set.of()))
             .toList();
     if (changed.isDone() || !now.equals(compared) || generation != catalogGeneration) {
       changed.complete(null);

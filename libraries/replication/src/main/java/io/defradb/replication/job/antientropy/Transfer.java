@@ -96,9 +96,8 @@ final class Transfer {
     return database
         .whenSynced()
         .thenCompose(synced -> protocol.request(peer, request, OFFER_LIMIT))
-        .thenCompose(
-            response ->
-                offer(rest).thenApply(more -> ExchangeRequest.Offer.documents(response) + more));
+        .thenCompose(response ->
+            offer(rest).thenApply(more -> ExchangeRequest.Offer.documents(response) + more));
   }
 
   /**

@@ -149,11 +149,10 @@ final class CollectionCheck {
         .thenAccept(this::notePeer)
         .thenCompose(any -> context.unapplied().request(peer, id, false))
         .thenCompose(problems -> access.readAs(identity, view -> start(view, problems)))
-        .thenCompose(
-            start ->
-                examine(List.copyOf(used), start.keepers)
-                    .thenCompose(any -> timed(1, () -> compare(start)))
-                    .thenApplyAsync(any -> finish(), context.gate().workers()));
+        .thenCompose(start ->
+            examine(List.copyOf(used), start.keepers)
+                .thenCompose(any -> timed(1, () -> compare(start)))
+                .thenApplyAsync(any -> finish(), context.gate().workers()));
   }
 
   private void notePeer(Inquiry.Response response) {
@@ -190,10 +189,8 @@ final class CollectionCheck {
     }
     Cid since =
         Optional.ofNullable(own.oldestMarked())
-            .or(
-                () ->
-                    SyncRecords.firstListed(transaction, collection)
-                        .filter(any -> expected.isFlow()))
+            .or(() ->
+                SyncRecords.firstListed(transaction, collection).filter(any -> expected.isFlow()))
             .orElse(null);
     return new Start(since, new OtherKeepers(context, collection, peer, own.keepers()));
   }
@@ -210,13 +207,12 @@ final class CollectionCheck {
   private CompletionStage<Void> compare(Start start) {
     boolean isOwnOnly = expected.received().isEmpty();
     return readHeads(HeadSet::countDocuments)
-        .thenCompose(
-            count -> {
-              documents = count;
-              return isOwnOnly && count <= NAMED_MAX
-                  ? examineAll(start.keepers)
-                  : compareRanges(start, isOwnOnly);
-            });
+        .thenCompose(count -> {
+          documents = count;
+          return isOwnOnly && count <= NAMED_MAX
+              ? examineAll(start.keepers)
+              : compareRanges(start, isOwnOnly);
+        });
   }
 
   private CompletionStage<Void> examineAll(OtherKeepers keepers) {
@@ -262,11 +258,10 @@ final class CollectionCheck {
     int end = Math.min(docIds.size(), context.client().documentsMax(peer));
     return judge(docIds.subList(0, end), keepers)
         .thenCompose(verdicts -> repair(verdicts, keepers))
-        .thenApply(
-            left -> {
-              named += end;
-              return left;
-            })
+        .thenApply(left -> {
+          named += end;
+          return left;
+        })
         .thenCompose(keepers::confirm)
         .thenAccept(verdicts -> verdicts.forEach(this::count))
         .thenCompose(any -> examine(docIds.subList(end, docIds.size()), keepers));
@@ -277,12 +272,10 @@ final class CollectionCheck {
     return access
         .readAs(identity, view -> own(view).read(docIds))
         .thenApply(all -> all.stream().filter(this::mayName).toList())
-        .thenCompose(
-            own ->
-                inquire(own.stream().map(Own::named).toList())
-                    .thenCompose(
-                        response ->
-                            context.sets().query(snapshot -> judge(snapshot, own, response))))
+        .thenCompose(own ->
+            inquire(own.stream().map(Own::named).toList())
+                .thenCompose(
+                    response -> context.sets().query(snapshot -> judge(snapshot, own, response))))
         .thenCompose(verdicts -> checkAges(verdicts, keepers));
   }
 

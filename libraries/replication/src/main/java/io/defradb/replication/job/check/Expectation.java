@@ -35,18 +35,16 @@ record Expectation(Basis basis, String sent, String received) {
     return rules
         .flows()
         .flow(peer, collection)
-        .map(
-            flow ->
-                new Expectation(
-                    flow.isPulled() ? Basis.PULLING_FLOW : Basis.PUSHING_FLOW,
-                    flow.sent(),
-                    flow.received()))
-        .orElseGet(
-            () ->
-                new Expectation(
-                    Basis.NONE,
-                    rules.sharing().sentFilter(peer, collection).orElse(""),
-                    Sharing.UNFILTERED));
+        .map(flow ->
+            new Expectation(
+                flow.isPulled() ? Basis.PULLING_FLOW : Basis.PUSHING_FLOW,
+                flow.sent(),
+                flow.received()))
+        .orElseGet(() ->
+            new Expectation(
+                Basis.NONE,
+                rules.sharing().sentFilter(peer, collection).orElse(""),
+                Sharing.UNFILTERED));
   }
 
   boolean isFlow() {

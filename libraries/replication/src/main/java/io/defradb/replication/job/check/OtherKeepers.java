@@ -44,16 +44,13 @@ final class OtherKeepers {
   /** Returns the verdicts, in which only the documents that all keepers lack are still lost. */
   CompletionStage<List<Verdict>> confirm(List<Verdict> verdicts) {
     return revise(verdicts, Verdict::isLostThere, OtherKeepers::unlessKept)
-        .thenApply(
-            all -> {
-              String doubt =
-                  "the document was evicted, and the keepers "
-                      + unavailable
-                      + " could not be asked";
-              return unavailable.isEmpty()
-                  ? all
-                  : all.stream().map(it -> it.notLost(Side.THERE, doubt)).toList();
-            });
+        .thenApply(all -> {
+          String doubt =
+              "the document was evicted, and the keepers " + unavailable + " could not be asked";
+          return unavailable.isEmpty()
+              ? all
+              : all.stream().map(it -> it.notLost(Side.THERE, doubt)).toList();
+        });
   }
 
   /**
@@ -101,18 +98,16 @@ final class OtherKeepers {
         .connect(keeper)
         .thenCompose(
             any -> context.client().inquire(keeper.id(), collection.collectionId(), inquiry))
-        .thenApply(
-            response -> {
-              Iterator<Inquiry.State> states = response.states().iterator();
-              List<Verdict> revised = new ArrayList<>(verdicts);
-              revised.replaceAll(
-                  it -> isOpen.test(it) ? revision.apply(keeper.id(), it, states.next()) : it);
-              return List.copyOf(revised);
-            })
-        .exceptionally(
-            failure -> {
-              unavailable.add(keeper.id());
-              return verdicts;
-            });
+        .thenApply(response -> {
+          Iterator<Inquiry.State> states = response.states().iterator();
+          List<Verdict> revised = new ArrayList<>(verdicts);
+          revised.replaceAll(
+              it -> isOpen.test(it) ? revision.apply(keeper.id(), it, states.next()) : it);
+          return List.copyOf(revised);
+        })
+        .exceptionally(failure -> {
+          unavailable.add(keeper.id());
+          return verdicts;
+        });
   }
 }

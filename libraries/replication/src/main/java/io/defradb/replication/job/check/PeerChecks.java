@@ -114,25 +114,21 @@ public final class PeerChecks {
     PeerId self = context.host().id();
     return context
         .sets()
-        .query(
-            transaction ->
-                transaction
-                    .catalog()
-                    .activeById(request.collectionId())
-                    .orElseThrow(
-                        () ->
-                            new DefraException(
-                                ErrorCode.COLLECTION_NOT_FOUND, "collection not found")))
-        .thenCompose(
-            collection -> {
-              if (request.member().equals(self)) {
-                return runOwn(request.hub(), collection, request.options());
-              }
-              if (!request.hub().equals(self)) {
-                throw new DefraException(ErrorCode.INVALID_ARGUMENT, "the check names other nodes");
-              }
-              return delegate(request.member(), request, collection.name());
-            });
+        .query(transaction ->
+            transaction
+                .catalog()
+                .activeById(request.collectionId())
+                .orElseThrow(() ->
+                    new DefraException(ErrorCode.COLLECTION_NOT_FOUND, "collection not found")))
+        .thenCompose(collection -> {
+          if (request.member().equals(self)) {
+            return runOwn(request.hub(), collection, request.options());
+          }
+          if (!request.hub().equals(self)) {
+            throw new DefraException(ErrorCode.INVALID_ARGUMENT, "the check names other nodes");
+          }
+          return delegate(request.member(), request, collection.name());
+        });
   }
 
   private CompletionStage<CheckReport> runOwn(

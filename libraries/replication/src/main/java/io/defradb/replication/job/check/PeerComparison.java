@@ -38,14 +38,13 @@ public record PeerComparison(CheckContext context, PeerChecks checks, HeadExchan
     return context
         .sets()
         .query(transaction -> HeadReports.collections(transaction.catalog(), names))
-        .thenCompose(
-            collections -> {
-              CompletionStage<?> last = CompletableFuture.completedFuture(true);
-              for (CollectionVersion collection : collections) {
-                last = last.thenCompose(any -> add(peer, collection, found, max, !names.isEmpty()));
-              }
-              return last.thenApply(any -> found);
-            });
+        .thenCompose(collections -> {
+          CompletionStage<?> last = CompletableFuture.completedFuture(true);
+          for (CollectionVersion collection : collections) {
+            last = last.thenCompose(any -> add(peer, collection, found, max, !names.isEmpty()));
+          }
+          return last.thenApply(any -> found);
+        });
   }
 
   private CompletionStage<Boolean> add(
@@ -61,11 +60,10 @@ public record PeerComparison(CheckContext context, PeerChecks checks, HeadExchan
     CompletionStage<List<DocumentDifference>> compared =
         checks
             .compare(peer, collection, new CheckOptions(CheckOptions.Mode.LIST, left))
-            .exceptionallyCompose(
-                failure ->
-                    Causes.hasCode(failure, ErrorCode.PROTOCOL_NOT_SPOKEN)
-                        ? compareHeads(peer, collection, left)
-                        : CompletableFuture.failedFuture(failure))
+            .exceptionallyCompose(failure ->
+                Causes.hasCode(failure, ErrorCode.PROTOCOL_NOT_SPOKEN)
+                    ? compareHeads(peer, collection, left)
+                    : CompletableFuture.failedFuture(failure))
             .thenApply(PeerComparison::differences);
     var lacking =
         DocumentDifference.ofCollection(collection.name(), "the peer does not have the collection");
@@ -86,14 +84,11 @@ public record PeerComparison(CheckContext context, PeerChecks checks, HeadExchan
     return context
         .unapplied()
         .request(peer, id, false)
-        .thenCompose(
-            problems ->
-                context
-                    .sets()
-                    .query(
-                        it ->
-                            new UnappliedChanges(it, collection, false)
-                                .find(problems, any -> true)))
+        .thenCompose(problems ->
+            context
+                .sets()
+                .query(
+                    it -> new UnappliedChanges(it, collection, false).find(problems, any -> true)))
         .thenCombine(
             exchange.compare(peer, id, max),
             (unapplied, differences) -> {
@@ -128,10 +123,9 @@ public record PeerComparison(CheckContext context, PeerChecks checks, HeadExchan
         .forEach(it -> all.add(DocumentDifference.ofCollection(report.collection(), it.detail())));
     report.findings().stream()
         .sorted(Comparator.comparing(Finding::docId))
-        .map(
-            it ->
-                new DocumentDifference(
-                    report.collection(), it.docId(), it.here(), it.there(), it.kind(), error(it)))
+        .map(it ->
+            new DocumentDifference(
+                report.collection(), it.docId(), it.here(), it.there(), it.kind(), error(it)))
         .forEach(all::add);
     return all;
   }

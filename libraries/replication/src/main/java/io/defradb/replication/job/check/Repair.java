@@ -80,15 +80,14 @@ final class Repair {
         .thenComposeAsync(
             documents -> context.fetcher().fetch(peer, collection, documents),
             context.gate().workers())
-        .handle(
-            (results, failure) -> {
-              for (int i = 0; i < fetched.size(); i++) {
-                errors.put(
-                    fetched.get(i).docId(),
-                    failure == null ? describe(results.get(i)) : KeeperClient.describe(failure));
-              }
-              return true;
-            });
+        .handle((results, failure) -> {
+          for (int i = 0; i < fetched.size(); i++) {
+            errors.put(
+                fetched.get(i).docId(),
+                failure == null ? describe(results.get(i)) : KeeperClient.describe(failure));
+          }
+          return true;
+        });
   }
 
   private static String describe(FetchedDocument result) {
@@ -106,9 +105,8 @@ final class Repair {
   long finish(List<Verdict> left) {
     List<String> unsent =
         handedOver(left).stream()
-            .map(
-                it ->
-                    it.own().named().isCollection() ? collection.collectionId() : it.docId().text())
+            .map(it ->
+                it.own().named().isCollection() ? collection.collectionId() : it.docId().text())
             .toList();
     if (!unsent.isEmpty()) {
       context.replicators().pushAgain(peer, unsent);

@@ -141,25 +141,22 @@ public final class SelfChecks implements ConnectionListener {
     CompletionStage<Boolean> last = CompletableFuture.completedFuture(true);
     for (CollectionCheck check : checks) {
       last =
-          last.thenCompose(
-              isComplete ->
-                  ExchangeProtocol.unlessUnknown(
-                          check.run().thenApply(report -> isComplete && !check.hasUnrepaired()),
-                          isComplete)
-                      .exceptionally(
-                          failure -> {
-                            scheduler.report("Checking a peer", peer, Outcome.failed(failure));
-                            return false;
-                          }));
+          last.thenCompose(isComplete ->
+              ExchangeProtocol.unlessUnknown(
+                      check.run().thenApply(report -> isComplete && !check.hasUnrepaired()),
+                      isComplete)
+                  .exceptionally(failure -> {
+                    scheduler.report("Checking a peer", peer, Outcome.failed(failure));
+                    return false;
+                  }));
     }
-    return last.thenApply(
-        isComplete -> {
-          reconcilers.charge(
-              peer,
-              checks.stream().map(CollectionCheck::scanTime).reduce(Duration.ZERO, Duration::plus),
-              checks.stream().mapToLong(CollectionCheck::countNamed).sum());
-          return isComplete ? Answer.SETTLED : Answer.OPEN;
-        });
+    return last.thenApply(isComplete -> {
+      reconcilers.charge(
+          peer,
+          checks.stream().map(CollectionCheck::scanTime).reduce(Duration.ZERO, Duration::plus),
+          checks.stream().mapToLong(CollectionCheck::countNamed).sum());
+      return isComplete ? Answer.SETTLED : Answer.OPEN;
+    });
   }
 
   /** A repair offers heads by the first version of the protocol. */

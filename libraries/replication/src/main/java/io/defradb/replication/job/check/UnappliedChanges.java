@@ -58,14 +58,13 @@ record UnappliedChanges(Transaction transaction, CollectionVersion collection, b
           .forEach(problem -> add(all, problem, Side.HERE));
     }
     var problems = new CommitProblems(transaction, collection);
-    problems.scan(
-        field -> {
-          if (!unappliedOnPeer.contains(List.of(field.docId().text(), field.field()))
-              && isCompared.test(field.docId())) {
-            add(all, problems.of(field), Side.HERE);
-          }
-          return all.size() < DOCUMENTS_MAX;
-        });
+    problems.scan(field -> {
+      if (!unappliedOnPeer.contains(List.of(field.docId().text(), field.field()))
+          && isCompared.test(field.docId())) {
+        add(all, problems.of(field), Side.HERE);
+      }
+      return all.size() < DOCUMENTS_MAX;
+    });
     return all;
   }
 
@@ -105,13 +104,12 @@ record UnappliedChanges(Transaction transaction, CollectionVersion collection, b
     CommitReader commits = transaction.commits();
     return commits.heads(docId).stream()
         .flatMap(document -> document.fields().stream())
-        .flatMap(
-            field ->
-                field.heads().stream()
-                    .flatMap(block -> commits.entry(block).stream())
-                    .filter(entry -> !OwnCommits.isOwn(entry))
-                    .flatMap(entry -> entry.conflicts().stream())
-                    .filter(conflict -> conflict.field().equals(field.fieldName())))
+        .flatMap(field ->
+            field.heads().stream()
+                .flatMap(block -> commits.entry(block).stream())
+                .filter(entry -> !OwnCommits.isOwn(entry))
+                .flatMap(entry -> entry.conflicts().stream())
+                .filter(conflict -> conflict.field().equals(field.fieldName())))
         .filter(conflict -> !conflict.isWon() && !collection.isSecret(conflict.field()))
         .map(Conflict::other);
   }

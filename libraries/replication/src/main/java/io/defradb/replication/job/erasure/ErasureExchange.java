@@ -166,9 +166,8 @@ public final class ErasureExchange implements ErasurePeers, ConnectionListener, 
   private CompletionStage<Outcome> read(PeerId peer) {
     return follower
         .follow(peer)
-        .whenComplete(
-            (isSettled, failure) ->
-                Optional.ofNullable(awaited.get(peer)).ifPresent(read -> read.complete(true)))
+        .whenComplete((isSettled, failure) ->
+            Optional.ofNullable(awaited.get(peer)).ifPresent(read -> read.complete(true)))
         .thenApply(isSettled -> isSettled ? Outcome.DONE : Outcome.RETRY);
   }
 
@@ -189,13 +188,12 @@ public final class ErasureExchange implements ErasurePeers, ConnectionListener, 
     announced.put(peer, end);
     return new ErasureRequest(true, end, List.of())
         .send(host, peer)
-        .handle(
-            (response, failure) -> {
-              if (failure != null) {
-                announced.remove(peer);
-              }
-              return failure == null ? Outcome.DONE : Outcome.failed(failure);
-            });
+        .handle((response, failure) -> {
+          if (failure != null) {
+            announced.remove(peer);
+          }
+          return failure == null ? Outcome.DONE : Outcome.failed(failure);
+        });
   }
 
   private boolean isCapable(PeerId peer) {

@@ -88,11 +88,10 @@ record JournalFollower(
                   + " after its backup until they connect, or until `defradb client erase import`");
     }
     processor.applyWaiting(); // a peer's notice may have stored an order first
-    processor.write(
-        transaction -> {
-          new PeerRecords(transaction.local()).setRestored(false);
-          return true;
-        });
+    processor.write(transaction -> {
+      new PeerRecords(transaction.local()).setRestored(false);
+      return true;
+    });
   }
 
   private CompletableFuture<Boolean> connectAndFollow(PeerId peer) {
@@ -177,14 +176,13 @@ record JournalFollower(
 
     /** Stores positions only for members and known peers, whose numbers are bounded. */
     private void savePosition() {
-      processor.write(
-          transaction -> {
-            var records = new PeerRecords(transaction.local());
-            if (rules().storesPosition(records, peer)) {
-              records.setPosition(peer.toString(), position);
-            }
-            return true;
-          });
+      processor.write(transaction -> {
+        var records = new PeerRecords(transaction.local());
+        if (rules().storesPosition(records, peer)) {
+          records.setPosition(peer.toString(), position);
+        }
+        return true;
+      });
     }
 
     private void take(AcceptedOrder offered) {

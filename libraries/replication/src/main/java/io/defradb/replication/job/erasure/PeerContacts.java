@@ -48,12 +48,11 @@ final class PeerContacts {
   void start() {
     database
         .read(transaction -> new PeerRecords(transaction.local()).contacts())
-        .forEach(
-            (peer, contact) -> {
-              if (contact.lastSeq() == PeerRecords.CONNECTED) {
-                tasks.request(PeerId.parse(peer));
-              }
-            });
+        .forEach((peer, contact) -> {
+          if (contact.lastSeq() == PeerRecords.CONNECTED) {
+            tasks.request(PeerId.parse(peer));
+          }
+        });
   }
 
   /** Notes that a peer has connected, and replicates. Does not block. */
@@ -79,19 +78,18 @@ final class PeerContacts {
   private CompletionStage<Outcome> store(PeerId peer) {
     Boolean isCapable = identified.get(peer);
     boolean isConnected = isCapable != null && host.isConnected(peer) && isRemembered.test(peer);
-    processor.write(
-        transaction -> {
-          var records = new PeerRecords(transaction.local());
-          PeerRecords.Contact last = records.contact(peer.toString()).orElse(null);
-          long seq = isConnected ? PeerRecords.CONNECTED : transaction.log().newestSeq();
-          if (last != null || (isCapable != null && !records.isFull())) {
-            boolean wasCapable = last != null && last.isCapable();
-            records.putContact(
-                peer.toString(),
-                new PeerRecords.Contact(isCapable == null ? wasCapable : isCapable, seq));
-          }
-          return true;
-        });
+    processor.write(transaction -> {
+      var records = new PeerRecords(transaction.local());
+      PeerRecords.Contact last = records.contact(peer.toString()).orElse(null);
+      long seq = isConnected ? PeerRecords.CONNECTED : transaction.log().newestSeq();
+      if (last != null || (isCapable != null && !records.isFull())) {
+        boolean wasCapable = last != null && last.isCapable();
+        records.putContact(
+            peer.toString(),
+            new PeerRecords.Contact(isCapable == null ? wasCapable : isCapable, seq));
+      }
+      return true;
+    });
     identified.computeIfPresent(
         peer,
         (same, value) ->

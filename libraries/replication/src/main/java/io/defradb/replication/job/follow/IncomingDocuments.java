@@ -65,11 +65,10 @@ public final class IncomingDocuments {
     onReceiving.run();
     return fetcher
         .fetch(peer, collection, missing.stream().map(ChainHeads::request).toList())
-        .thenApply(
-            results -> {
-              addFailures(collection, missing, results);
-              return true;
-            });
+        .thenApply(results -> {
+          addFailures(collection, missing, results);
+          return true;
+        });
   }
 
   private List<ChainHeads> missing(List<ChainHeads> listed) {

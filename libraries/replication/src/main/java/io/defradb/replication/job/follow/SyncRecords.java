@@ -44,15 +44,14 @@ public record SyncRecords(Database database) {
 
   void setPosition(PeerId peer, Bytes position) {
     if (!position(peer).equals(position)) {
-      write(
-          local -> {
-            if (!POSITIONS.contains(local, peer)) {
-              POSITIONS.keys(local).stream()
-                  .skip(POSITIONS_MAX - 1)
-                  .forEach(it -> POSITIONS.delete(local, it));
-            }
-            POSITIONS.put(local, peer, position);
-          });
+      write(local -> {
+        if (!POSITIONS.contains(local, peer)) {
+          POSITIONS.keys(local).stream()
+              .skip(POSITIONS_MAX - 1)
+              .forEach(it -> POSITIONS.delete(local, it));
+        }
+        POSITIONS.put(local, peer, position);
+      });
     }
   }
 
@@ -68,11 +67,10 @@ public record SyncRecords(Database database) {
 
   /** Removes all positions, because a truncation has removed documents that they cover. */
   void noteTruncation(long epochSecond) {
-    write(
-        local -> {
-          POSITIONS.clear(local);
-          TRUNCATION.set(local, epochSecond);
-        });
+    write(local -> {
+      POSITIONS.clear(local);
+      TRUNCATION.set(local, epochSecond);
+    });
   }
 
   /** Keeps {@link Forgotten#untilPulled} current after a page. */

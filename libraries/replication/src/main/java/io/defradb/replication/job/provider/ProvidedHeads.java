@@ -94,12 +94,11 @@ public final class ProvidedHeads {
       var unused =
           providers
               .provide(head)
-              .whenComplete(
-                  (peers, failure) -> {
-                    if (failure != null || peers == 0) {
-                      notStored.add(head);
-                    }
-                  });
+              .whenComplete((peers, failure) -> {
+                if (failure != null || peers == 0) {
+                  notStored.add(head);
+                }
+              });
     }
   }
 

@@ -52,12 +52,11 @@ public final class TopicPeers {
       var unused =
           providers
               .provide(key)
-              .whenComplete(
-                  (informed, failure) -> {
-                    if (failure != null || informed == 0) {
-                      searched.remove(topic); // the next call tries again
-                    }
-                  })
+              .whenComplete((informed, failure) -> {
+                if (failure != null || informed == 0) {
+                  searched.remove(topic); // the next call tries again
+                }
+              })
               .thenCompose(informed -> providers.providers(key, PEERS_MAX))
               .thenAccept(found -> found.forEach(host::connect));
     }

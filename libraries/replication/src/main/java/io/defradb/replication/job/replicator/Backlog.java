@@ -128,12 +128,11 @@ public final class Backlog {
       Scopes scopes,
       ExaminedLogs examined) {
     Map<String, String> byId = new TreeMap<>();
-    filters.forEach(
-        (name, filter) ->
-            transaction
-                .catalog()
-                .activeByName(name)
-                .ifPresent(collection -> byId.put(collection.collectionId(), filter)));
+    filters.forEach((name, filter) ->
+        transaction
+            .catalog()
+            .activeByName(name)
+            .ifPresent(collection -> byId.put(collection.collectionId(), filter)));
     ReplicatorState known = read(transaction, peer);
     List<String> added = new ArrayList<>(byId.keySet());
     added.removeAll(known.collectionIds());
@@ -399,13 +398,12 @@ public final class Backlog {
     List<Instant> times = new ArrayList<>();
     counted().entrySet().stream()
         .limit(DATED_MAX)
-        .flatMap(
-            it ->
-                transaction
-                    .catalog()
-                    .activeById(it.getValue())
-                    .flatMap(collection -> commits.tip(collection, it.getKey()))
-                    .stream())
+        .flatMap(it ->
+            transaction
+                .catalog()
+                .activeById(it.getValue())
+                .flatMap(collection -> commits.tip(collection, it.getKey()))
+                .stream())
         .min(
             Comparator.comparingLong(
                 CommitReader.Tip::seq)) // each look-up of a commit decrypts a frame

@@ -187,13 +187,12 @@ final class BatchDelivery {
               .toCompletableFuture());
     }
     CompletableFuture.allOf(awaited.toArray(CompletableFuture[]::new))
-        .whenComplete(
-            (done, thrown) -> {
-              synchronized (this) {
-                waiting.removeIf(next -> next.logs.isEmpty());
-              }
-              fill();
-            });
+        .whenComplete((done, thrown) -> {
+          synchronized (this) {
+            waiting.removeIf(next -> next.logs.isEmpty());
+          }
+          fill();
+        });
     return result;
   }
 

@@ -138,10 +138,9 @@ final class BatchReader {
   private static boolean isBeingPushed(
       FlowGroup group, ReplicatorState state, ReplicatorState stored) {
     return group.collectionIds().stream()
-        .anyMatch(
-            id ->
-                state.position(id) != stored.position(id)
-                    || !Objects.equals(state.backfill().get(id), stored.backfill().get(id)));
+        .anyMatch(id ->
+            state.position(id) != stored.position(id)
+                || !Objects.equals(state.backfill().get(id), stored.backfill().get(id)));
   }
 
   private @Nullable PushBatch next(
@@ -178,11 +177,10 @@ final class BatchReader {
       CommitReader commits = transaction.commits();
       return names.stream()
           .map(DocId::new)
-          .filter(
-              docId ->
-                  commits.heads(docId).stream()
-                      .filter(heads -> recipient.mayRead(transaction, heads.collectionId(), docId))
-                      .anyMatch(heads -> isLong(heads, commits)))
+          .filter(docId ->
+              commits.heads(docId).stream()
+                  .filter(heads -> recipient.mayRead(transaction, heads.collectionId(), docId))
+                  .anyMatch(heads -> isLong(heads, commits)))
           .toList();
     }
   }
@@ -306,25 +304,22 @@ final class BatchReader {
     Predicate<String> isUnchecked =
         collectionId ->
             unchecked.computeIfAbsent(collectionId, id -> recipient.mayReadAll(transaction, id));
-    segment.documents.forEach(
-        (docId, changed) -> {
-          int leaving = selection.leaving().size();
-          if (selection.selects(
-              docId, segment.received.remove(docId) ? Occasion.RECEIVED : Occasion.CHANGED)) {
-            // A document that leaves its filter has no later push.
-            boolean isStepwise = isBacklog && selection.leaving().size() == leaving;
-            BinaryOperator<List<Cid>> choice =
-                (all, shared) ->
-                    isStepwise && shared.equals(all)
-                        ? selection.matchingOr(
-                            docId,
-                            changed.headsAtEnd(all, segment.lastSeq, transaction.commits()),
-                            all)
-                        : shared;
-            transaction.commits().prefetch(changed.lastSeq());
-            items.add(changedDocument(docId, transaction, isUnchecked, choice, changed::contains));
-          }
-        });
+    segment.documents.forEach((docId, changed) -> {
+      int leaving = selection.leaving().size();
+      if (selection.selects(
+          docId, segment.received.remove(docId) ? Occasion.RECEIVED : Occasion.CHANGED)) {
+        // A document that leaves its filter has no later push.
+        boolean isStepwise = isBacklog && selection.leaving().size() == leaving;
+        BinaryOperator<List<Cid>> choice =
+            (all, shared) ->
+                isStepwise && shared.equals(all)
+                    ? selection.matchingOr(
+                        docId, changed.headsAtEnd(all, segment.lastSeq, transaction.commits()), all)
+                    : shared;
+        transaction.commits().prefetch(changed.lastSeq());
+        items.add(changedDocument(docId, transaction, isUnchecked, choice, changed::contains));
+      }
+    });
     for (DocId docId : segment.received) {
       if (selection.selectsReturned(docId)) {
         items.add(

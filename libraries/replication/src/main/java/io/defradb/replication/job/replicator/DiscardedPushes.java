@@ -69,11 +69,10 @@ final class DiscardedPushes {
     List<Problem> discarded = new ArrayList<>();
     result
         .problems()
-        .forEach(
-            (name, problems) ->
-                problems.stream()
-                    .filter(problem -> problem.cause() == Notice.DELETED_AT_PEER)
-                    .forEach(problem -> discarded.add(problem.at(problem.collection(), name))));
+        .forEach((name, problems) ->
+            problems.stream()
+                .filter(problem -> problem.cause() == Notice.DELETED_AT_PEER)
+                .forEach(problem -> discarded.add(problem.at(problem.collection(), name))));
     if (discarded.isEmpty()) {
       return;
     }

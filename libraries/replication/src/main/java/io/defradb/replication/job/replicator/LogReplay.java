@@ -65,15 +65,14 @@ final class LogReplay {
     return state.docIds().isEmpty()
         && state.filters().values().stream().noneMatch(CollectionFilter::wasWhole)
         && state.collectionIds().stream()
-            .allMatch(
-                id ->
-                    !state.hasPushed(id)
-                        && EarlierPush.read(transaction.local(), peer, id).isEmpty()
-                        && transaction
-                            .catalog()
-                            .activeById(id)
-                            .filter(it -> it.policy() == null && !it.isBranchable())
-                            .isPresent());
+            .allMatch(id ->
+                !state.hasPushed(id)
+                    && EarlierPush.read(transaction.local(), peer, id).isEmpty()
+                    && transaction
+                        .catalog()
+                        .activeById(id)
+                        .filter(it -> it.policy() == null && !it.isBranchable())
+                        .isPresent());
   }
 
   /** Returns whether the log is long and complete, and has enough documents that are pushed. */

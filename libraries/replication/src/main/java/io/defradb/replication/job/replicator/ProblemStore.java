@@ -47,12 +47,11 @@ record ProblemStore(Database database, PeerId peer) {
     if (unapplied.isEmpty() && applied.isEmpty() && listed.isEmpty()) {
       return;
     }
-    write(
-        local -> {
-          PeerEntries.UNAPPLIED.of(peer).putAll(local, unapplied, true);
-          PeerEntries.UNAPPLIED.of(peer).deleteAll(local, applied);
-          put(local, PeerEntries.PROBLEMS, listed);
-        });
+    write(local -> {
+      PeerEntries.UNAPPLIED.of(peer).putAll(local, unapplied, true);
+      PeerEntries.UNAPPLIED.of(peer).deleteAll(local, applied);
+      put(local, PeerEntries.PROBLEMS, listed);
+    });
   }
 
   private void write(Consumer<LocalState> change) {
@@ -69,13 +68,12 @@ record ProblemStore(Database database, PeerId peer) {
       LocalState local,
       GroupedTable<PeerId, String, List<Problem>> list,
       Map<String, List<Problem>> changes) {
-    changes.forEach(
-        (name, problems) -> {
-          if (problems.isEmpty()) {
-            list.of(peer).delete(local, name);
-          } else {
-            list.of(peer).put(local, name, problems);
-          }
-        });
+    changes.forEach((name, problems) -> {
+      if (problems.isEmpty()) {
+        list.of(peer).delete(local, name);
+      } else {
+        list.of(peer).put(local, name, problems);
+      }
+    });
   }
 }

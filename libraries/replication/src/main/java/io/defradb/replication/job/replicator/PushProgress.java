@@ -125,14 +125,13 @@ public final class PushProgress implements PushedDocuments {
     }
     CommitReader commits = transaction.commits();
     return names.stream()
-        .mapToLong(
-            name ->
-                commits.compositeHeads(new DocId(name)).stream()
-                    .flatMap(List::stream)
-                    .flatMap(head -> commits.entry(head).stream())
-                    .mapToLong(entry -> entry.seq() - 1)
-                    .min()
-                    .orElse(0))
+        .mapToLong(name ->
+            commits.compositeHeads(new DocId(name)).stream()
+                .flatMap(List::stream)
+                .flatMap(head -> commits.entry(head).stream())
+                .mapToLong(entry -> entry.seq() - 1)
+                .min()
+                .orElse(0))
         .reduce(state.cursor(), Math::min);
   }
 

@@ -158,10 +158,9 @@ final class PushRecipient implements DocumentSelection.Receiver {
       return transaction
           .catalog()
           .activeById(collectionId)
-          .filter(
-              collection ->
-                  views.scopes().matching(transaction, collection, filter).lastSharedSeq(docId)
-                      > afterSeq)
+          .filter(collection ->
+              views.scopes().matching(transaction, collection, filter).lastSharedSeq(docId)
+                  > afterSeq)
           .isPresent();
     }
     Scope scope = scope(view(transaction), collectionId);

@@ -80,11 +80,10 @@ public final class PushesUnderway implements Transit {
       isFailing =
           PeerEntries.PROBLEMS.of(peer).all(local).values().stream()
               .flatMap(List::stream)
-              .anyMatch(
-                  problem ->
-                      problem.collection().equals(collection.name())
-                          && problem.cause() != Notice.UNREACHABLE
-                          && !problem.cause().isHarmless());
+              .anyMatch(problem ->
+                  problem.collection().equals(collection.name())
+                      && problem.cause() != Notice.UNREACHABLE
+                      && !problem.cause().isHarmless());
     }
     return isFailing;
   }

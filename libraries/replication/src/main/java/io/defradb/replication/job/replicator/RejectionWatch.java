@@ -70,12 +70,11 @@ final class RejectionWatch {
       for (PushLog head : item.headsOnly().logs()) {
         done =
             done.thenCompose(previous -> setting.target().hasApplied(peer, head, LIMIT))
-                .thenAccept(
-                    isApplied -> {
-                      if (!isApplied) {
-                        received.remove(item.name());
-                      }
-                    });
+                .thenAccept(isApplied -> {
+                  if (!isApplied) {
+                    received.remove(item.name());
+                  }
+                });
       }
     }
     return done.thenApplyAsync(all -> probed(received), setting.scheduler());

@@ -25,16 +25,15 @@ final class ReplicatorChanges {
       ReplicatorState state, @Nullable ReplicatorState known, Map<String, String> filters) {
     var all = new TreeMap<>(state.filters());
     List<String> changed = new ArrayList<>();
-    filters.forEach(
-        (id, json) -> {
-          CollectionFilter last = all.get(id);
-          if (json.equals(state.filter(id))) {
-            return;
-          }
-          changed.add(id);
-          boolean wasWhole = last == null ? known != null && known.hasPushed(id) : last.wasWhole();
-          all.put(id, new CollectionFilter(json, wasWhole));
-        });
+    filters.forEach((id, json) -> {
+      CollectionFilter last = all.get(id);
+      if (json.equals(state.filter(id))) {
+        return;
+      }
+      changed.add(id);
+      boolean wasWhole = last == null ? known != null && known.hasPushed(id) : last.wasWhole();
+      all.put(id, new CollectionFilter(json, wasWhole));
+    });
     return state.withFilters(all).restartBackfill(changed);
   }
 

@@ -79,10 +79,8 @@ final class ReplicatorProblems {
   /** Returns the listed names that the peer does not allow. Does not block. */
   Stream<String> unauthorized() {
     return listed.entrySet().stream()
-        .filter(
-            entry ->
-                entry.getValue().stream()
-                    .anyMatch(problem -> problem.cause() == Notice.NOT_AUTHORIZED))
+        .filter(entry ->
+            entry.getValue().stream().anyMatch(problem -> problem.cause() == Notice.NOT_AUTHORIZED))
         .map(Map.Entry::getKey);
   }
 
@@ -100,9 +98,8 @@ final class ReplicatorProblems {
     account.accept(
         store
             .database()
-            .read(
-                transaction ->
-                    taken.stream().filter(problem -> !isSettled(problem, transaction)).toList()));
+            .read(transaction ->
+                taken.stream().filter(problem -> !isSettled(problem, transaction)).toList()));
     changeLostWrites(() -> taken.forEach(it -> lostWrites.remove(it.docId())));
   }
 
@@ -200,10 +197,9 @@ final class ReplicatorProblems {
 
   private static Set<String> unapplied(Map<String, List<Problem>> found) {
     Set<String> names = new HashSet<>(found.keySet());
-    names.removeIf(
-        name ->
-            found.getOrDefault(name, List.of()).stream()
-                .noneMatch(problem -> problem.cause().severity() == Notice.Severity.UNAPPLIED));
+    names.removeIf(name ->
+        found.getOrDefault(name, List.of()).stream()
+            .noneMatch(problem -> problem.cause().severity() == Notice.Severity.UNAPPLIED));
     return names;
   }
 
@@ -281,12 +277,8 @@ final class ReplicatorProblems {
         && transaction
             .catalog()
             .activeByName(problem.collection())
-            .map(
-                it ->
-                    transaction
-                        .markers()
-                        .of(it.collectionId(), new DocId(problem.docId()))
-                        .eviction())
+            .map(it ->
+                transaction.markers().of(it.collectionId(), new DocId(problem.docId())).eviction())
             .filter(marker -> commit(problem).filter(marker::contains).isPresent())
             .isPresent();
   }
@@ -309,13 +301,12 @@ final class ReplicatorProblems {
 
   /** Stores the names, and lists the problems as far as the limits allow. Guarded by this. */
   private void store(Set<String> unapplied, Set<String> applied, Map<String, List<Problem>> found) {
-    changeLostWrites(
-        () ->
-            found.values().stream()
-                .flatMap(List::stream)
-                .filter(problem -> problem.cause() == Notice.LOST_WRITE)
-                .filter(problem -> !isOnlyInherited(new DocId(problem.docId())))
-                .forEach(problem -> lostWrites.put(problem.docId(), problem)));
+    changeLostWrites(() ->
+        found.values().stream()
+            .flatMap(List::stream)
+            .filter(problem -> problem.cause() == Notice.LOST_WRITE)
+            .filter(problem -> !isOnlyInherited(new DocId(problem.docId())))
+            .forEach(problem -> lostWrites.put(problem.docId(), problem)));
     Map<String, List<Problem>> next = new TreeMap<>(listed);
     try (Transaction transaction = store.database().begin(true)) {
       next.values()
@@ -323,13 +314,12 @@ final class ReplicatorProblems {
               problems -> problems.stream().allMatch(problem -> isSettled(problem, transaction)));
     }
     next.keySet().removeAll(found.keySet());
-    found.forEach(
-        (name, problems) -> {
-          if (next.size() < DOCUMENTS_MAX
-              && problems.stream().anyMatch(problem -> countSimilar(problem, next) < SIMILAR_MAX)) {
-            next.put(name, problems);
-          }
-        });
+    found.forEach((name, problems) -> {
+      if (next.size() < DOCUMENTS_MAX
+          && problems.stream().anyMatch(problem -> countSimilar(problem, next) < SIMILAR_MAX)) {
+        next.put(name, problems);
+      }
+    });
     Map<String, List<Problem>> changes = new HashMap<>(next);
     changes.entrySet().removeAll(listed.entrySet());
     listed.keySet().stream()
@@ -347,12 +337,11 @@ final class ReplicatorProblems {
     Map<String, Problem> before = new HashMap<>(lostWrites);
     change.run();
     Map<String, List<Problem>> changes = new TreeMap<>();
-    lostWrites.forEach(
-        (docId, problem) -> {
-          if (!problem.equals(before.remove(docId))) {
-            changes.put(docId, List.of(problem));
-          }
-        });
+    lostWrites.forEach((docId, problem) -> {
+      if (!problem.equals(before.remove(docId))) {
+        changes.put(docId, List.of(problem));
+      }
+    });
     before.keySet().forEach(docId -> changes.put(docId, List.of()));
     store.changeLostWrites(changes);
   }
@@ -360,11 +349,10 @@ final class ReplicatorProblems {
   private static long countSimilar(Problem problem, Map<String, List<Problem>> all) {
     return all.values().stream()
         .flatMap(List::stream)
-        .filter(
-            other ->
-                other.cause() == problem.cause()
-                    && other.collection().equals(problem.collection())
-                    && other.field().equals(problem.field()))
+        .filter(other ->
+            other.cause() == problem.cause()
+                && other.collection().equals(problem.collection())
+                && other.field().equals(problem.field()))
         .count();
   }
 }

@@ -311,9 +311,8 @@ record ReplicatorState(
     out.bool(isTrusted).bool(reader != null).text(reader == null ? "" : reader);
     if (!filters.isEmpty()) {
       out.varint(filters.size());
-      filters.forEach(
-          (collectionId, filter) ->
-              out.text(collectionId).text(filter.json()).bool(filter.wasWhole()));
+      filters.forEach((collectionId, filter) ->
+          out.text(collectionId).text(filter.json()).bool(filter.wasWhole()));
     }
     if (!ahead.isEmpty()) {
       out.varint(ahead.size());

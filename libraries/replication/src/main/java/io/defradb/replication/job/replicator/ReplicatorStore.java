@@ -120,31 +120,30 @@ record ReplicatorStore(Database database, Consumer<PeerId> beforeChange) {
       Collection<String> pending,
       Collection<String> acknowledged,
       Collection<SentDocument> sent) {
-    return ConflictRetry.OWN.run(
-        () -> {
-          try (Transaction transaction = database.begin(false)) {
-            LocalState local = transaction.local();
-            ReplicatorState before = read(local, peer);
-            ReplicatorState after = change.apply(before);
-            if (before != null) {
-              EarlierPush.update(transaction, peer, before, after);
-            }
-            if (after == null) {
-              STATES.delete(local, peer);
-              PeerEntries.clear(local, peer);
-            } else {
-              STATES.put(local, peer, after);
-              PENDING.of(peer).deleteAll(local, acknowledged);
-              addPending(local, peer, pending, (before == null ? after : before).cursor());
-              SentDocuments.put(local, peer, sent);
-              after.collectionIds().stream()
-                  .filter(id -> before == null || !before.collectionIds().contains(id))
-                  .forEach(id -> DeliveryMarks.begin(local, id));
-            }
-            transaction.commit();
-            return after;
-          }
-        });
+    return ConflictRetry.OWN.run(() -> {
+      try (Transaction transaction = database.begin(false)) {
+        LocalState local = transaction.local();
+        ReplicatorState before = read(local, peer);
+        ReplicatorState after = change.apply(before);
+        if (before != null) {
+          EarlierPush.update(transaction, peer, before, after);
+        }
+        if (after == null) {
+          STATES.delete(local, peer);
+          PeerEntries.clear(local, peer);
+        } else {
+          STATES.put(local, peer, after);
+          PENDING.of(peer).deleteAll(local, acknowledged);
+          addPending(local, peer, pending, (before == null ? after : before).cursor());
+          SentDocuments.put(local, peer, sent);
+          after.collectionIds().stream()
+              .filter(id -> before == null || !before.collectionIds().contains(id))
+              .forEach(id -> DeliveryMarks.begin(local, id));
+        }
+        transaction.commit();
+        return after;
+      }
+    });
   }
 
   /** Adds pending names. A name that is pending already keeps its position, and so its age. */

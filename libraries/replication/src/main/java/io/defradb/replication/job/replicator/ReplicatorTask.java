@@ -235,11 +235,10 @@ final class ReplicatorTask {
     window.add(new PushWindow.Flight(batch, delivery, result, now));
     EventLoop.Timer slow = scheduler.loop().schedule(SLOW, () -> leaveSlowPushes(delivery));
     var unused =
-        result.thenRun(
-            () -> {
-              slow.cancel();
-              wake();
-            });
+        result.thenRun(() -> {
+          slow.cancel();
+          wake();
+        });
     return canRead() ? Outcome.Step.CONTINUE : Outcome.Step.WAIT;
   }
 

@@ -193,19 +193,18 @@ public final class Replicators implements ConnectionListener, AutoCloseable {
   private Map<String, String> checked(
       Transaction transaction, Map<String, String> filters, Set<String> collectionIds) {
     var checked = new TreeMap<String, String>();
-    filters.forEach(
-        (name, filter) -> {
-          CollectionVersion collection = transaction.catalog().requireByName(name);
-          if (!collectionIds.contains(collection.collectionId())) {
-            throw new DefraException(
-                ErrorCode.INVALID_ARGUMENT,
-                "a filter needs a collection that is replicated whole",
-                "Name",
-                name);
-          }
-          var unused = filterCompiler.compile(collection, filter, transaction.catalog());
-          checked.put(collection.collectionId(), filter);
-        });
+    filters.forEach((name, filter) -> {
+      CollectionVersion collection = transaction.catalog().requireByName(name);
+      if (!collectionIds.contains(collection.collectionId())) {
+        throw new DefraException(
+            ErrorCode.INVALID_ARGUMENT,
+            "a filter needs a collection that is replicated whole",
+            "Name",
+            name);
+      }
+      var unused = filterCompiler.compile(collection, filter, transaction.catalog());
+      checked.put(collection.collectionId(), filter);
+    });
     return checked;
   }
 
@@ -342,13 +341,12 @@ public final class Replicators implements ConnectionListener, AutoCloseable {
     // The states are read outside of the transaction, because every push changes them.
     store
         .all()
-        .forEach(
-            (peer, state) -> {
-              if (state.isFiltered(collectionId)) {
-                docIds.forEach(
-                    docId -> SentDocuments.delete(transaction.local(), peer, collectionId, docId));
-              }
-            });
+        .forEach((peer, state) -> {
+          if (state.isFiltered(collectionId)) {
+            docIds.forEach(
+                docId -> SentDocuments.delete(transaction.local(), peer, collectionId, docId));
+          }
+        });
   }
 
   /** Returns whether a peer has a replicator, which may be suspended. Reads the store. */

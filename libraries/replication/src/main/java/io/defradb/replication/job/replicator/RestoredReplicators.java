@@ -23,32 +23,31 @@ public final class RestoredReplicators {
     List<String> ended = new ArrayList<>();
     store
         .all()
-        .forEach(
-            (peer, state) -> {
-              ReplicatorState next = later.get(peer);
-              ReplicatorState left =
-                  next == null || (state.isTrusted() && !next.isTrusted())
-                      ? null
-                      : ReplicatorChanges.without(
-                          state,
-                          id ->
-                              !next.collectionIds().contains(id)
-                                  || (next.filters().containsKey(id)
-                                      && !Objects.equals(
-                                          next.filters().get(id), state.filters().get(id))),
-                          docId -> !next.docIds().contains(docId));
-              if (left == null
-                  || !left.collectionIds().equals(state.collectionIds())
-                  || !left.docIds().equals(state.docIds())) {
-                store.change(peer, known -> left);
-                Set<String> lost = new TreeSet<>(state.collectionIds());
-                if (left != null) {
-                  lost.removeAll(left.collectionIds());
-                }
-                SentDocuments.remove(restored, peer, lost);
-                ended.add((left == null ? "the" : "a part of the") + " replicator to " + peer);
-              }
-            });
+        .forEach((peer, state) -> {
+          ReplicatorState next = later.get(peer);
+          ReplicatorState left =
+              next == null || (state.isTrusted() && !next.isTrusted())
+                  ? null
+                  : ReplicatorChanges.without(
+                      state,
+                      id ->
+                          !next.collectionIds().contains(id)
+                              || (next.filters().containsKey(id)
+                                  && !Objects.equals(
+                                      next.filters().get(id), state.filters().get(id))),
+                      docId -> !next.docIds().contains(docId));
+          if (left == null
+              || !left.collectionIds().equals(state.collectionIds())
+              || !left.docIds().equals(state.docIds())) {
+            store.change(peer, known -> left);
+            Set<String> lost = new TreeSet<>(state.collectionIds());
+            if (left != null) {
+              lost.removeAll(left.collectionIds());
+            }
+            SentDocuments.remove(restored, peer, lost);
+            ended.add((left == null ? "the" : "a part of the") + " replicator to " + peer);
+          }
+        });
     return ended;
   }
 }

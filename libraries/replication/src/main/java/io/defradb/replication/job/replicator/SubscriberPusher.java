@@ -208,12 +208,11 @@ public final class SubscriberPusher implements ConnectionListener, AutoCloseable
       var unused =
           peerSubscriptions
               .subscriptions(peer, List.of(name, collectionId)) // equal for a collection itself
-              .thenAccept(
-                  found -> {
-                    if (found.isEmpty()) {
-                      remove(name);
-                    }
-                  });
+              .thenAccept(found -> {
+                if (found.isEmpty()) {
+                  remove(name);
+                }
+              });
     }
 
     @Override
@@ -234,12 +233,11 @@ public final class SubscriberPusher implements ConnectionListener, AutoCloseable
   }
 
   private void forget(Predicate<QueueKey> isOver) {
-    queues.forEach(
-        (key, queue) -> {
-          if (isOver.test(key) && queues.remove(key, queue)) {
-            queue.retryTask.stop();
-          }
-        });
+    queues.forEach((key, queue) -> {
+      if (isOver.test(key) && queues.remove(key, queue)) {
+        queue.retryTask.stop();
+      }
+    });
   }
 
   @Override

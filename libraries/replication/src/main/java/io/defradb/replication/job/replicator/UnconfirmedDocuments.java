@@ -79,15 +79,14 @@ final class UnconfirmedDocuments {
       documents().stream()
           .filter(it -> it.reason == reason)
           .collect(Collectors.groupingBy(it -> it.collection.name()))
-          .forEach(
-              (name, found) ->
-                  entries.add(
-                      new DerivedEntry(
-                          reason,
-                          name,
-                          found.size(),
-                          found.stream().map(Document::docId).toList(),
-                          found.stream().mapToLong(it -> it.tip.seq()).max().orElse(0))));
+          .forEach((name, found) ->
+              entries.add(
+                  new DerivedEntry(
+                      reason,
+                      name,
+                      found.size(),
+                      found.stream().map(Document::docId).toList(),
+                      found.stream().mapToLong(it -> it.tip.seq()).max().orElse(0))));
     }
     return entries;
   }

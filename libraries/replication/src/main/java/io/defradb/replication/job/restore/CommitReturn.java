@@ -184,10 +184,8 @@ public record CommitReturn(
       PeerId peer, CollectionVersion collection, List<SentCommit> lost) {
     List<DocumentHeads> documents =
         lost.stream()
-            .map(
-                commit ->
-                    new DocumentHeads(
-                        commit.document(), List.of(commit.cid().toString()), List.of()))
+            .map(commit ->
+                new DocumentHeads(commit.document(), List.of(commit.cid().toString()), List.of()))
             .toList();
     List<SentCommit> inherited = lost.stream().filter(it -> !isStored(it)).toList();
     return fetcher

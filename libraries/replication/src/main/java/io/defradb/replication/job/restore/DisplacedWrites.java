@@ -57,12 +57,9 @@ record DisplacedWrites(
   Optional<Displaced> find(CommitReader.FieldHeads field, long restoredSeq, long startSeq) {
     return localHead(field.heads())
         .map(block -> new Displaced(block, true))
-        .or(
-            () ->
-                replaced(field, restoredSeq)
-                    .map(
-                        it ->
-                            new Displaced(it.block, isLatest(it.entry, field.heads(), startSeq))));
+        .or(() ->
+            replaced(field, restoredSeq)
+                .map(it -> new Displaced(it.block, isLatest(it.entry, field.heads(), startSeq))));
   }
 
   /**
@@ -138,10 +135,9 @@ record DisplacedWrites(
       LogEntry entry = newest.written.entry;
       if (OwnCommits.isOwn(entry)) {
         return Optional.of(newest.written)
-            .filter(
-                it ->
-                    newest.children.stream()
-                        .anyMatch(child -> isLost(child) && !hasSeen(child, entry)));
+            .filter(it ->
+                newest.children.stream()
+                    .anyMatch(child -> isLost(child) && !hasSeen(child, entry)));
       }
       for (Cid parent : commits.block(newest.written.block).map(Block::heads).orElse(List.of())) {
         add(open, parent, List.of(entry));
@@ -156,12 +152,11 @@ record DisplacedWrites(
   private void add(Map<Long, Open> open, Cid block, List<LogEntry> children) {
     commits
         .entry(block)
-        .ifPresent(
-            entry ->
-                open.computeIfAbsent(
-                        entry.seq(), seq -> new Open(new Written(block, entry), new ArrayList<>()))
-                    .children
-                    .addAll(children));
+        .ifPresent(entry ->
+            open.computeIfAbsent(
+                    entry.seq(), seq -> new Open(new Written(block, entry), new ArrayList<>()))
+                .children
+                .addAll(children));
   }
 
   /** A predecessor whose commit follows this node's signature has really received the write. */

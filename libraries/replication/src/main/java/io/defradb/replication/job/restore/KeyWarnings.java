@@ -56,17 +56,15 @@ public record KeyWarnings(Database database, Warnings warnings, CheckClient chec
   CompletionStage<Void> askAboutEvicted(
       PeerId peer, CollectionVersion collection, List<DocId> docIds, Executor workers) {
     List<ChainHeads> own =
-        database.read(
-            transaction ->
-                docIds.stream()
-                    .flatMap(
-                        docId ->
-                            transaction
-                                .commits()
-                                .tip(collection, docId)
-                                .map(tip -> new ChainHeads(docId, tip.heads()))
-                                .stream())
-                    .toList());
+        database.read(transaction ->
+            docIds.stream()
+                .flatMap(docId ->
+                    transaction
+                        .commits()
+                        .tip(collection, docId)
+                        .map(tip -> new ChainHeads(docId, tip.heads()))
+                        .stream())
+                .toList());
     if (own.isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }

@@ -178,15 +178,14 @@ public final class MemberWrites {
       return Optional.empty();
     }
     return LoggedCollection.active(transaction, entry)
-        .map(
-            collection ->
-                new Received(
-                    collection,
-                    Objects.requireNonNull(entry.docId()),
-                    Objects.requireNonNull(entry.cid()),
-                    remote.peerId(),
-                    isReturned,
-                    displaced));
+        .map(collection ->
+            new Received(
+                collection,
+                Objects.requireNonNull(entry.docId()),
+                Objects.requireNonNull(entry.cid()),
+                remote.peerId(),
+                isReturned,
+                displaced));
   }
 
   /**
@@ -198,10 +197,8 @@ public final class MemberWrites {
     return commits
         .entry(loser)
         .filter(OwnCommits::isOwn)
-        .filter(
-            own ->
-                winner.signer() == null
-                    || new OwnCommits(commits).hasReceived(head, own.seq(), self))
+        .filter(own ->
+            winner.signer() == null || new OwnCommits(commits).hasReceived(head, own.seq(), self))
         .isPresent();
   }
 
@@ -209,9 +206,8 @@ public final class MemberWrites {
     CollectionVersion collection = commit.collection;
     writes
         .repeat(collection, commit.docId, commit.cid)
-        .ifPresent(
-            problem ->
-                writes.warn(collection.name(), commit.docId.text(), problem.detail(), Cure.NONE));
+        .ifPresent(problem ->
+            writes.warn(collection.name(), commit.docId.text(), problem.detail(), Cure.NONE));
   }
 
   private void recordDeletion(Received commit) {

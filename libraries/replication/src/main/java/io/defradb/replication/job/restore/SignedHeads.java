@@ -83,12 +83,11 @@ public record SignedHeads(
       long end = readChanged(documents);
       return request(documents, ATTEMPTS_MAX)
           .thenComposeAsync(found -> own(peer, documents, found), workers)
-          .thenApply(
-              own -> {
-                cursor = end;
-                documents.forEach(docId -> requested.put(docId, true));
-                return own;
-              });
+          .thenApply(own -> {
+            cursor = end;
+            documents.forEach(docId -> requested.put(docId, true));
+            return own;
+          });
     }
 
     /** Adds the next documents that can have an older history on the peer, and returns the end. */
@@ -121,11 +120,10 @@ public record SignedHeads(
           ? CompletableFuture.completedFuture(Map.of())
           : heads
               .request(peer, documents)
-              .thenCompose(
-                  found ->
-                      found.isEmpty()
-                          ? request(documents, attempts - 1)
-                          : CompletableFuture.completedFuture(found));
+              .thenCompose(found ->
+                  found.isEmpty()
+                      ? request(documents, attempts - 1)
+                      : CompletableFuture.completedFuture(found));
     }
   }
 
@@ -171,17 +169,16 @@ public record SignedHeads(
     return session
         .fetch(head.cid(), BLOCK_LIMIT)
         .thenApply(raw -> BlockCodec.decode(raw.unsafeArray()))
-        .thenCompose(
-            commit ->
-                isOwn(commit, session)
-                    .thenApplyAsync(
-                        isOwn -> {
-                          if (!isOwn && commit.delta().priority() > concurrentHeight) {
-                            warnOfLostWrite(peer, head);
-                          }
-                          return isOwn ? Optional.of(head) : Optional.<SentCommit>empty();
-                        },
-                        workers))
+        .thenCompose(commit ->
+            isOwn(commit, session)
+                .thenApplyAsync(
+                    isOwn -> {
+                      if (!isOwn && commit.delta().priority() > concurrentHeight) {
+                        warnOfLostWrite(peer, head);
+                      }
+                      return isOwn ? Optional.of(head) : Optional.<SentCommit>empty();
+                    },
+                    workers))
         .exceptionally(withheld -> Optional.empty())
         .toCompletableFuture();
   }

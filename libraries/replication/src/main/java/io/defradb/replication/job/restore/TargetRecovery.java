@@ -98,11 +98,11 @@ final class TargetRecovery {
             ? advanceIfDue()
                 .thenCompose(done -> state.phase() == phase ? Outcome.DONE.now() : recover())
             : recover();
-    return attempt.exceptionally(
-        failure -> { // The next poll repeats the attempt, as with an unreachable peer.
-          node.scheduler.report(ACTIVITY, peer, Outcome.failed(failure));
-          return Outcome.Step.WAIT;
-        });
+    return attempt.exceptionally(failure -> { // The next poll repeats the attempt, as with an
+      // unreachable peer.
+      node.scheduler.report(ACTIVITY, peer, Outcome.failed(failure));
+      return Outcome.Step.WAIT;
+    });
   }
 
   private boolean isTarget() {
@@ -237,14 +237,13 @@ final class TargetRecovery {
     return node.sentCommits
         .end(peer)
         .thenComposeAsync(this::advance, workers)
-        .whenComplete(
-            (done, failure) -> {
-              if (failure == null) {
-                state.advanced(seq, now);
-              } else {
-                state.advanceFailed();
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (failure == null) {
+            state.advanced(seq, now);
+          } else {
+            state.advanceFailed();
+          }
+        });
   }
 
   private CompletionStage<Void> advance(SentPage end) {
@@ -259,12 +258,11 @@ final class TargetRecovery {
     state.fetchBegun();
     return readPages(from -> node.sentCommits.inherited(peer, from, end.position()), stored, true)
         .whenComplete((hasAll, failure) -> state.fetchEnded(false))
-        .thenAccept(
-            hasAll -> {
-              if (!hasAll) {
-                state.listAgain();
-              }
-            });
+        .thenAccept(hasAll -> {
+          if (!hasAll) {
+            state.listAgain();
+          }
+        });
   }
 
   private CommitReturn returns() {

@@ -87,11 +87,10 @@ public final class TruncatedHistories {
 
   private List<CollectionVersion> truncated(Transaction transaction) {
     return transaction.catalog().active().stream()
-        .filter(
-            it ->
-                hasExpiredKeys(transaction, it)
-                    || (isTruncated(transaction, it)
-                        && commitReturn.views().rules().flows().onlySends(it)))
+        .filter(it ->
+            hasExpiredKeys(transaction, it)
+                || (isTruncated(transaction, it)
+                    && commitReturn.views().rules().flows().onlySends(it)))
         .toList();
   }
 
@@ -293,13 +292,12 @@ public final class TruncatedHistories {
                     ? CompletableFuture.completedFuture(true)
                     : fetchAll(peer, collection, commits),
             workers)
-        .thenApply(
-            hasAll -> {
-              if (hasAll) {
-                examined.addAll(lost);
-              }
-              return hasAll;
-            });
+        .thenApply(hasAll -> {
+          if (hasAll) {
+            examined.addAll(lost);
+          }
+          return hasAll;
+        });
   }
 
   /**
@@ -365,10 +363,8 @@ public final class TruncatedHistories {
                   int before = commits.size();
                   chain.heads().stream()
                       .filter(cid -> isEarlier(transaction, collection, chain.docId(), cid))
-                      .forEach(
-                          cid ->
-                              commits.add(
-                                  new SentCommit(id, collection.name(), chain.docId(), cid)));
+                      .forEach(cid ->
+                          commits.add(new SentCommit(id, collection.name(), chain.docId(), cid)));
                   if (commits.size() > before
                       || hasReturned(transaction, collection, chain.docId())) {
                     warnIfForgotten(transaction, collection, chain.docId());
@@ -415,15 +411,13 @@ public final class TruncatedHistories {
     Set<DocId> listed =
         page.documents().stream().map(ChainHeads::docId).collect(Collectors.toSet());
     List<DocId> unlisted =
-        database.read(
-            transaction ->
-                page.hasEvicted() && hasExpiredKeys(transaction, collection)
-                    ? docIds.stream()
-                        .filter(
-                            it ->
-                                !listed.contains(it) && mayBeRecreated(transaction, collection, it))
-                        .toList()
-                    : List.of());
+        database.read(transaction ->
+            page.hasEvicted() && hasExpiredKeys(transaction, collection)
+                ? docIds.stream()
+                    .filter(
+                        it -> !listed.contains(it) && mayBeRecreated(transaction, collection, it))
+                    .toList()
+                : List.of());
     return warnings.askAboutEvicted(peer, collection, unlisted, workers);
   }
 }

@@ -87,12 +87,11 @@ public record DocumentReturns(
       CollectionVersion collection, List<DocId> docIds, List<PeerAddresses> sources) {
     boolean mayBeLost = !areKept(collection, docIds);
     return attempt(collection, docIds, sources, "", true)
-        .whenComplete(
-            (done, failure) -> {
-              if (mayBeLost) {
-                checkPeers.run();
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (mayBeLost) {
+            checkPeers.run();
+          }
+        });
   }
 
   private boolean areKept(CollectionVersion collection, List<DocId> docIds) {
@@ -124,11 +123,10 @@ public record DocumentReturns(
       }
     }
     return done.thenApplyAsync(all -> absent(collection, docIds), workers)
-        .thenCompose(
-            absent ->
-                absent.isEmpty() || failure.get() == null
-                    ? CompletableFuture.completedFuture(absent)
-                    : CompletableFuture.failedFuture(failure.get()));
+        .thenCompose(absent ->
+            absent.isEmpty() || failure.get() == null
+                ? CompletableFuture.completedFuture(absent)
+                : CompletableFuture.failedFuture(failure.get()));
   }
 
   /** Never fails, because another source may have the documents. */
@@ -146,9 +144,8 @@ public record DocumentReturns(
             .thenComposeAsync(
                 page ->
                     fetchListed(collection, page.documents(), source)
-                        .whenComplete(
-                            (done, failure) ->
-                                Optional.ofNullable(failure).ifPresent(onFetchFailure)),
+                        .whenComplete((done, failure) ->
+                            Optional.ofNullable(failure).ifPresent(onFetchFailure)),
                 workers)
             .exceptionally(failure -> null);
   }
@@ -162,13 +159,12 @@ public record DocumentReturns(
     return new KeeperClient(host)
         .send(source, request)
         .thenApply(WrittenDocuments::decode)
-        .exceptionallyCompose(
-            failure ->
-                CompletableFuture.failedFuture(
-                    new DefraException(
-                        ErrorCode.UNAVAILABLE,
-                        "no flow sends the collection to this node, and the peer does not list what this node has written, which release 0.2.0 cannot. Fetch the documents by DocID. "
-                            + KeeperClient.describe(failure))));
+        .exceptionallyCompose(failure ->
+            CompletableFuture.failedFuture(
+                new DefraException(
+                    ErrorCode.UNAVAILABLE,
+                    "no flow sends the collection to this node, and the peer does not list what this node has written, which release 0.2.0 cannot. Fetch the documents by DocID. "
+                        + KeeperClient.describe(failure))));
   }
 
   /** Fetches documents with heads that a source has named, also if they are evicted. */
@@ -249,14 +245,13 @@ public record DocumentReturns(
     return host.connect(sources.get(0))
         .thenComposeAsync(
             connection -> fetcher.fetch(connection.remotePeer(), collection, evicted), workers)
-        .handle(
-            (results, failure) ->
-                failure != null
-                    ? KeeperClient.describe(failure)
-                    : results.stream()
-                        .map(FetchedDocument::error)
-                        .max(Comparator.naturalOrder())
-                        .orElse(""))
+        .handle((results, failure) ->
+            failure != null
+                ? KeeperClient.describe(failure)
+                : results.stream()
+                    .map(FetchedDocument::error)
+                    .max(Comparator.naturalOrder())
+                    .orElse(""))
         .thenComposeAsync(
             error -> {
               List<DocId> asked = evicted.stream().map(it -> new DocId(it.docId())).toList();

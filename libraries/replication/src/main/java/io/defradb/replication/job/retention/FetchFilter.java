@@ -100,17 +100,15 @@ public record FetchFilter(
       Warnings warnings, CollectionVersion collection, List<DocumentHeads> old) {
     long counted =
         warnings.list().stream()
-            .filter(
-                it ->
-                    it.cause().equals(Notice.NOT_FETCHED.label())
-                        && it.collection().equals(collection.name()))
+            .filter(it ->
+                it.cause().equals(Notice.NOT_FETCHED.label())
+                    && it.collection().equals(collection.name()))
             .mapToLong(Warning::count)
             .sum();
     old.stream()
         .limit(Math.max(0, COUNTED_MAX - counted))
-        .forEach(
-            document ->
-                warnings.add(Notice.NOT_FETCHED, collection.name(), document.docId(), Cure.NONE));
+        .forEach(document ->
+            warnings.add(Notice.NOT_FETCHED, collection.name(), document.docId(), Cure.NONE));
   }
 
   /**
@@ -149,17 +147,14 @@ public record FetchFilter(
             new PeerAddresses(peer, List.of()),
             new KeeperRequest.Ages(collection.collectionId(), heads),
             heads.size())
-        .thenApply(
-            ages -> {
-              Set<String> old =
-                  IntStream.range(0, heads.size())
-                      .filter(i -> ages.get(i) > elapsed)
-                      .mapToObj(i -> heads.get(i).toString())
-                      .collect(Collectors.toSet());
-              return documents.stream()
-                  .filter(document -> old.containsAll(document.heads()))
-                  .toList();
-            });
+        .thenApply(ages -> {
+          Set<String> old =
+              IntStream.range(0, heads.size())
+                  .filter(i -> ages.get(i) > elapsed)
+                  .mapToObj(i -> heads.get(i).toString())
+                  .collect(Collectors.toSet());
+          return documents.stream().filter(document -> old.containsAll(document.heads())).toList();
+        });
   }
 
   private CompletionStage<List<FetchedDocument>> fetchRest(
@@ -171,17 +166,16 @@ public record FetchFilter(
     return returns
         .fetcher()
         .fetch(peer, collection, wanted)
-        .thenApply(
-            fetched -> {
-              Iterator<FetchedDocument> rest = fetched.iterator();
-              List<FetchedDocument> results = new ArrayList<>();
-              for (DocumentHeads document : documents) {
-                results.add(
-                    skipped.contains(document)
-                        ? new FetchedDocument(document.docId(), FetchedDocument.State.SKIPPED, "")
-                        : rest.next());
-              }
-              return results;
-            });
+        .thenApply(fetched -> {
+          Iterator<FetchedDocument> rest = fetched.iterator();
+          List<FetchedDocument> results = new ArrayList<>();
+          for (DocumentHeads document : documents) {
+            results.add(
+                skipped.contains(document)
+                    ? new FetchedDocument(document.docId(), FetchedDocument.State.SKIPPED, "")
+                    : rest.next());
+          }
+          return results;
+        });
   }
 }

@@ -109,12 +109,11 @@ public final class FilteredSync {
     } else {
       CompletableFuture.completedFuture(null)
           .thenComposeAsync(started -> verify(), returns.workers())
-          .whenComplete(
-              (done, failure) -> {
-                if (failure != null) {
-                  result.completeExceptionally(Causes.of(failure));
-                }
-              });
+          .whenComplete((done, failure) -> {
+            if (failure != null) {
+              result.completeExceptionally(Causes.of(failure));
+            }
+          });
     }
   }
 
@@ -145,10 +144,9 @@ public final class FilteredSync {
     returns
         .host()
         .connect(source)
-        .thenCompose(
-            connection ->
-                new PullClient(connection)
-                    .changes(new PullRequest.Changes(selections, position, Duration.ZERO)))
+        .thenCompose(connection ->
+            new PullClient(connection)
+                .changes(new PullRequest.Changes(selections, position, Duration.ZERO)))
         .thenComposeAsync(
             page -> {
               PullPage.Part part = page.parts().get(0);
@@ -214,10 +212,8 @@ public final class FilteredSync {
     Map<Boolean, List<ChainHeads>> byEviction =
         returns
             .database()
-            .read(
-                it ->
-                    listed.stream()
-                        .collect(Collectors.partitioningBy(chain -> isEvicted(it, chain))));
+            .read(it ->
+                listed.stream().collect(Collectors.partitioningBy(chain -> isEvicted(it, chain))));
     CompletionStage<Void> done = CompletableFuture.completedFuture(null);
     for (List<ChainHeads> part : byEviction.values()) {
       done =

@@ -247,11 +247,10 @@ public final class KeeperAudit implements ConnectionListener {
         }
       }
     }
-    return isOpen.thenApply(
-        isSilent -> {
-          task.requestUrgently(Duration.ZERO);
-          return isSilent ? Answer.OPEN : Answer.NOTHING;
-        });
+    return isOpen.thenApply(isSilent -> {
+      task.requestUrgently(Duration.ZERO);
+      return isSilent ? Answer.OPEN : Answer.NOTHING;
+    });
   }
 
   /** Returns whether a keeper that may have the only copy of documents is absent. */
@@ -280,10 +279,9 @@ public final class KeeperAudit implements ConnectionListener {
         records.currentKeepers().stream()
             .map(KeeperClient::parse)
             .filter(keeper -> !host.isConnected(keeper.id()))
-            .filter(
-                keeper ->
-                    KeeperConfirmations.hasConfirmed(
-                        transaction, keeper.id(), collection.collectionId()))
+            .filter(keeper ->
+                KeeperConfirmations.hasConfirmed(
+                    transaction, keeper.id(), collection.collectionId()))
             .toList();
     if (new Forgotten(transaction, collection).has(Forgotten.Cause.EXPIRY)) {
       for (PeerAddresses keeper : absent) {
@@ -342,23 +340,20 @@ public final class KeeperAudit implements ConnectionListener {
     }
     return confirmations
         .ask(keeper, new ConfirmationRequest(audit.collectionId(), "", false, claims), false)
-        .thenCompose(
-            response -> {
-              if (response.verdicts().isEmpty()) {
-                silent.add(keeper.id());
-                return CompletableFuture.completedFuture(claims);
-              }
-              List<Claim> lacking =
-                  IntStream.range(0, claims.size())
-                      .filter(
-                          i ->
-                              response.verdicts().get(i).progress()
-                                  == Confirmation.Progress.MISSING)
-                      .mapToObj(claims::get)
-                      .toList();
-              return lacking.isEmpty()
-                  ? CompletableFuture.completedFuture(lacking)
-                  : orders.apply(keeper.id()).thenApply(read -> lacking);
-            });
+        .thenCompose(response -> {
+          if (response.verdicts().isEmpty()) {
+            silent.add(keeper.id());
+            return CompletableFuture.completedFuture(claims);
+          }
+          List<Claim> lacking =
+              IntStream.range(0, claims.size())
+                  .filter(
+                      i -> response.verdicts().get(i).progress() == Confirmation.Progress.MISSING)
+                  .mapToObj(claims::get)
+                  .toList();
+          return lacking.isEmpty()
+              ? CompletableFuture.completedFuture(lacking)
+              : orders.apply(keeper.id()).thenApply(read -> lacking);
+        });
   }
 }

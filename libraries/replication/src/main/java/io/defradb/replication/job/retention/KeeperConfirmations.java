@@ -85,15 +85,14 @@ record KeeperConfirmations(Host host, Database database, Executor workers, Runna
         var records = new RetentionRecords(transaction, collection);
         records.voidConfirmations("the keeper " + keeper + " has lost what it had confirmed");
         records.noteFailedKeepers(List.of(keeper.toString()));
-        transaction.afterCommit(
-            () -> {
-              LOG.atWarn()
-                  .addKeyValue("Peer", keeper)
-                  .addKeyValue("Collection", collection.name())
-                  .log(
-                      "A keeper was restored from an older copy or has removed the collection's documents, so the evicted documents are confirmed again");
-              onVoid.run();
-            });
+        transaction.afterCommit(() -> {
+          LOG.atWarn()
+              .addKeyValue("Peer", keeper)
+              .addKeyValue("Collection", collection.name())
+              .log(
+                  "A keeper was restored from an older copy or has removed the collection's documents, so the evicted documents are confirmed again");
+          onVoid.run();
+        });
       }
       transaction.commit();
     } catch (DefraException failure) {

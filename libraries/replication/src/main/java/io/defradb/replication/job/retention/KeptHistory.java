@@ -123,11 +123,10 @@ public final class KeptHistory implements RemovedHistory {
         .thenComposeAsync(
             previous -> classifyNow(collection, docId, possiblyPruned, unavailable),
             returns.workers())
-        .whenComplete(
-            (result, failure) -> {
-              questions.remove(docId, turn);
-              turn.complete(true);
-            });
+        .whenComplete((result, failure) -> {
+          questions.remove(docId, turn);
+          turn.complete(true);
+        });
   }
 
   private CompletionStage<Verdict> classifyNow(
@@ -227,11 +226,10 @@ public final class KeptHistory implements RemovedHistory {
     }
     return client
         .numbers(keepers.get(0), question, question.blocks().size())
-        .exceptionallyCompose(
-            failure ->
-                ask(
-                    keepers.subList(1, keepers.size()),
-                    question,
-                    isLacking ? error : KeeperClient.describe(failure)));
+        .exceptionallyCompose(failure ->
+            ask(
+                keepers.subList(1, keepers.size()),
+                question,
+                isLacking ? error : KeeperClient.describe(failure)));
   }
 }

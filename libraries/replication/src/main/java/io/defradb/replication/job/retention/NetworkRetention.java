@@ -126,16 +126,15 @@ public record NetworkRetention(
       var progress = new PushProgress(transaction, peer);
       progress
           .deliveredSeq(collection.collectionId())
-          .ifPresent(
-              seq ->
-                  holds.add(
-                      new Hold(
-                          seq,
-                          progress.unconfirmed(),
-                          "the peer "
-                              + peer
-                              + " has not acknowledged them"
-                              + (host.isConnected(peer) ? "" : ", and is not connected"))));
+          .ifPresent(seq ->
+              holds.add(
+                  new Hold(
+                      seq,
+                      progress.unconfirmed(),
+                      "the peer "
+                          + peer
+                          + " has not acknowledged them"
+                          + (host.isConnected(peer) ? "" : ", and is not connected"))));
     }
     recreatedKeys.apply(transaction, collection).ifPresent(holds::add);
     return holds;

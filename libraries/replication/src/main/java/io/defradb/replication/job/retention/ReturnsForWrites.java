@@ -63,13 +63,12 @@ public final class ReturnsForWrites implements EvictedWrites {
       Transaction transaction, @Nullable Object name, DocId docId) {
     return transaction.catalog().active().stream()
         .filter(it -> !it.isView())
-        .filter(
-            it -> {
-              Eviction marker = transaction.markers().of(it.collectionId(), docId).eviction();
-              return marker == null
-                  ? it.name().equals(name) || transaction.commits().tip(it, docId).isPresent()
-                  : !marker.isUnobtainable();
-            })
+        .filter(it -> {
+          Eviction marker = transaction.markers().of(it.collectionId(), docId).eviction();
+          return marker == null
+              ? it.name().equals(name) || transaction.commits().tip(it, docId).isPresent()
+              : !marker.isUnobtainable();
+        })
         .findFirst();
   }
 

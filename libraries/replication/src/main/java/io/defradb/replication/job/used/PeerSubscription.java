@@ -65,9 +65,8 @@ final class PeerSubscription {
     outdated.keySet().retainAll(subscribed);
     wanted.retainAll(subscribed);
     // A push can fulfil a request, too.
-    wanted.removeIf(
-        docId ->
-            !outdated.containsKey(docId) && transaction.commits().collectionOf(docId).isPresent());
+    wanted.removeIf(docId ->
+        !outdated.containsKey(docId) && transaction.commits().collectionOf(docId).isPresent());
     List<Use> due = new ArrayList<>();
     for (Use use : named) {
       boolean isAdded = !before.contains(use.docId());
@@ -152,16 +151,15 @@ final class PeerSubscription {
           services
               .returns()
               .fetchRequested(collection, requested, new PeerAddresses(peer, List.of()))
-              .whenComplete(
-                  (results, failure) -> {
-                    if (failure == null) {
-                      fetched(results);
-                    } else {
-                      services
-                          .scheduler()
-                          .report("Fetching used documents", peer, Outcome.failed(failure));
-                    }
-                  });
+              .whenComplete((results, failure) -> {
+                if (failure == null) {
+                  fetched(results);
+                } else {
+                  services
+                      .scheduler()
+                      .report("Fetching used documents", peer, Outcome.failed(failure));
+                }
+              });
     }
   }
 
@@ -169,10 +167,9 @@ final class PeerSubscription {
     results.stream()
         .filter(result -> result.state() == FetchedDocument.State.APPLIED)
         .map(result -> new DocId(result.docId()))
-        .forEach(
-            docId -> {
-              outdated.remove(docId);
-              wanted.remove(docId);
-            });
+        .forEach(docId -> {
+          outdated.remove(docId);
+          wanted.remove(docId);
+        });
   }
 }

@@ -107,12 +107,11 @@ public final class UsedDocuments
   public void read(Map<DocId, String> collectionIds, boolean isScan) {
     Use.Kind kind = isScan ? Use.Kind.BULK : Use.Kind.ACCESS;
     synchronized (reads) {
-      collectionIds.forEach(
-          (docId, collectionId) -> {
-            if (!isScan || (reads.size() < documentsMax && !reads.containsKey(docId))) {
-              reads.put(docId, new Use(collectionId, docId, kind));
-            }
-          });
+      collectionIds.forEach((docId, collectionId) -> {
+        if (!isScan || (reads.size() < documentsMax && !reads.containsKey(docId))) {
+          reads.put(docId, new Use(collectionId, docId, kind));
+        }
+      });
     }
     wake();
   }

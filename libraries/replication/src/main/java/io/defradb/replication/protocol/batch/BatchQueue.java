@@ -116,11 +116,10 @@ final class BatchQueue {
       }
     }
     startNext();
-    return batch.response.thenCompose(
-        response ->
-            whenGathered(source.loop)
-                .thenCompose(all -> whenSynced.get())
-                .thenApply(synced -> response));
+    return batch.response.thenCompose(response ->
+        whenGathered(source.loop)
+            .thenCompose(all -> whenSynced.get())
+            .thenApply(synced -> response));
   }
 
   private synchronized Duration gatheringTime() {

@@ -89,17 +89,16 @@ public final class BatchSender {
     // Each batch waits for the one before it, so that an opening stream gets them in order.
     CompletableFuture<SendingStream> previous = streams.put(peer, queued);
     (previous == null ? opening : previous)
-        .whenComplete(
-            (stream, failure) -> {
-              if (stream == null) {
-                streams.remove(peer, queued);
-                result.completeExceptionally(failure);
-                queued.completeExceptionally(failure);
-              } else {
-                stream.send(batch);
-                queued.complete(stream);
-              }
-            });
+        .whenComplete((stream, failure) -> {
+          if (stream == null) {
+            streams.remove(peer, queued);
+            result.completeExceptionally(failure);
+            queued.completeExceptionally(failure);
+          } else {
+            stream.send(batch);
+            queued.complete(stream);
+          }
+        });
     if (previous == null) {
       open(peer, opening);
     }
@@ -107,15 +106,14 @@ public final class BatchSender {
 
   private void open(PeerId peer, CompletableFuture<SendingStream> opening) {
     host.open(peer, List.of(BatchServer.PROTOCOL))
-        .whenComplete(
-            (stream, failure) -> {
-              if (stream == null) {
-                opening.completeExceptionally(failure);
-              } else {
-                var sending = new SendingStream(stream, () -> streams.remove(peer));
-                stream.read(sending);
-                opening.complete(sending);
-              }
-            });
+        .whenComplete((stream, failure) -> {
+          if (stream == null) {
+            opening.completeExceptionally(failure);
+          } else {
+            var sending = new SendingStream(stream, () -> streams.remove(peer));
+            stream.read(sending);
+            opening.complete(sending);
+          }
+        });
   }
 }

@@ -101,11 +101,10 @@ final class ReceivingStream extends MessageReader {
   private void write(Bytes message) {
     stream
         .write(frame(message))
-        .exceptionally(
-            failure -> {
-              stream.execute(this::close);
-              return null;
-            });
+        .exceptionally(failure -> {
+          stream.execute(this::close);
+          return null;
+        });
   }
 
   @Override

@@ -56,15 +56,14 @@ final class SendingStream extends MessageReader {
 
   /** Queues a batch. Thread-safe. */
   void send(Batch batch) {
-    stream.execute(
-        () -> {
-          if (failure == null) {
-            unwritten.add(batch);
-            writeNext();
-          } else {
-            batch.result.completeExceptionally(failure);
-          }
-        });
+    stream.execute(() -> {
+      if (failure == null) {
+        unwritten.add(batch);
+        writeNext();
+      } else {
+        batch.result.completeExceptionally(failure);
+      }
+    });
   }
 
   private void writeNext() {

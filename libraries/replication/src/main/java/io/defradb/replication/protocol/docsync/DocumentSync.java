@@ -89,12 +89,11 @@ public record DocumentSync(
             operation::timeOut);
     operation
         .end()
-        .whenComplete(
-            (done, failure) -> {
-              timer.cancel();
-              repeats.close();
-              request.close();
-            });
+        .whenComplete((done, failure) -> {
+          timer.cancel();
+          repeats.close();
+          request.close();
+        });
     return operation.end();
   }
 
@@ -123,13 +122,12 @@ public record DocumentSync(
 
     @Override
     public CompletionStage<Bytes> respond(PeerAccess sender, SyncRequest request) {
-      return sender.read(
-          view -> {
-            Map<DocId, List<Cid>> found = new LinkedHashMap<>();
-            request.docIds().forEach(docId -> found.put(docId, view.heads(docId)));
-            found.values().removeIf(List::isEmpty);
-            return new SyncReply(found, self.toString()).encode();
-          });
+      return sender.read(view -> {
+        Map<DocId, List<Cid>> found = new LinkedHashMap<>();
+        request.docIds().forEach(docId -> found.put(docId, view.heads(docId)));
+        found.values().removeIf(List::isEmpty);
+        return new SyncReply(found, self.toString()).encode();
+      });
     }
   }
 }

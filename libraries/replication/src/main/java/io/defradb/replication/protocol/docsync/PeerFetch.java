@@ -110,11 +110,10 @@ final class PeerFetch {
     }
     fetcher
         .fetchAndMergeAll(collection.collectionId(), heads, peer)
-        .thenAccept(
-            merged -> {
-              waiting.removeIf(head -> merged.contains(head.cid));
-              fetchMore();
-            });
+        .thenAccept(merged -> {
+          waiting.removeIf(head -> merged.contains(head.cid));
+          fetchMore();
+        });
     return fetched.thenApplyAsync(done -> results(), workers);
   }
 
@@ -159,14 +158,13 @@ final class PeerFetch {
     fetcher
         .fetchAndMerge(
             collection.collectionId(), head.document.docId, head.cid, peer, head.document.below)
-        .whenComplete(
-            (done, failure) -> {
-              try {
-                workers.execute(() -> continueAfter(head, failure));
-              } catch (RejectedExecutionException full) {
-                endAfter(head, failure, full);
-              }
-            });
+        .whenComplete((done, failure) -> {
+          try {
+            workers.execute(() -> continueAfter(head, failure));
+          } catch (RejectedExecutionException full) {
+            endAfter(head, failure, full);
+          }
+        });
   }
 
   private void continueAfter(Head head, @Nullable Throwable failure) {

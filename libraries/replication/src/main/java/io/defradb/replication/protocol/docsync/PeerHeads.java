@@ -54,11 +54,10 @@ public record PeerHeads(RequestReplyTopics topics, Scheduler scheduler) {
                           new DefraException(
                               ErrorCode.PEER_TIMEOUT,
                               "the peer does not respond to document sync; it needs pubsub enabled")));
-      answer.whenComplete(
-          (heads, failure) -> {
-            limit.cancel();
-            openRequest.close();
-          });
+      answer.whenComplete((heads, failure) -> {
+        limit.cancel();
+        openRequest.close();
+      });
     } catch (DefraException busy) {
       answer.completeExceptionally(busy);
     }
@@ -94,18 +93,16 @@ public record PeerHeads(RequestReplyTopics topics, Scheduler scheduler) {
     Task.Job poll =
         () ->
             request(peer, List.of(docId))
-                .thenApply(
-                    heads -> {
-                      if (heads.getOrDefault(docId, List.of()).contains(head)) {
-                        merged.complete(null);
-                      } else if (scheduler.loop().nanoTime() - end >= 0) {
-                        merged.completeExceptionally(
-                            new DefraException(
-                                ErrorCode.PEER_TIMEOUT,
-                                "the peer has not merged the commit in time"));
-                      }
-                      return merged.isDone() ? Outcome.DONE : Outcome.RETRY;
-                    });
+                .thenApply(heads -> {
+                  if (heads.getOrDefault(docId, List.of()).contains(head)) {
+                    merged.complete(null);
+                  } else if (scheduler.loop().nanoTime() - end >= 0) {
+                    merged.completeExceptionally(
+                        new DefraException(
+                            ErrorCode.PEER_TIMEOUT, "the peer has not merged the commit in time"));
+                  }
+                  return merged.isDone() ? Outcome.DONE : Outcome.RETRY;
+                });
     scheduler.task("Awaiting a merge", peer, POLLS, poll).request();
     return merged;
   }

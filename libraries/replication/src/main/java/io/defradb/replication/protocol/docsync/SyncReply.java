@@ -33,12 +33,11 @@ record SyncReply(Map<DocId, List<Cid>> heads, String sender) {
       out.nullValue();
     } else {
       out.arrayHeader(heads.size());
-      heads.forEach(
-          (docId, cids) -> {
-            out.mapHeader(2).text("docID").text(docId.text());
-            out.text("heads").arrayHeader(cids.size());
-            cids.forEach(cid -> out.bytes(cid.toBytes()));
-          });
+      heads.forEach((docId, cids) -> {
+        out.mapHeader(2).text("docID").text(docId.text());
+        out.text("heads").arrayHeader(cids.size());
+        cids.forEach(cid -> out.bytes(cid.toBytes()));
+      });
     }
     return Bytes.wrap(out.text("sender").text(sender).toBytes());
   }

@@ -31,12 +31,10 @@ public record ErasureServer(
   public CompletionStage<Bytes> respond(PeerAccess caller, ErasureRequest request) {
     return intake
         .apply(caller.peer(), request)
-        .thenCompose(
-            done ->
-                request.isNotice()
-                    ? CompletableFuture.completedFuture(Bytes.EMPTY)
-                    : caller.readAs(
-                        null,
-                        view -> new JournalReader(view, key).read(request.position()).encode()));
+        .thenCompose(done ->
+            request.isNotice()
+                ? CompletableFuture.completedFuture(Bytes.EMPTY)
+                : caller.readAs(
+                    null, view -> new JournalReader(view, key).read(request.position()).encode()));
   }
 }

@@ -97,9 +97,8 @@ record DeliveredKeys(KeyContext context, PeerId sender, Map<DocId, List<SentKey>
         } else if (block != null) {
           open.addAll(block.heads());
           block.links().stream()
-              .filter(
-                  link ->
-                      block.delta() instanceof Delta.Collection || collection.isSecret(link.name()))
+              .filter(link ->
+                  block.delta() instanceof Delta.Collection || collection.isSecret(link.name()))
               .forEach(link -> open.add(link.cid()));
         }
       }
@@ -122,9 +121,8 @@ record DeliveredKeys(KeyContext context, PeerId sender, Map<DocId, List<SentKey>
 
   /** Returns rights that store a document's keys as soon as they have stored its owner. */
   SenderRights storingAfter(SenderRights rights) {
-    return rights.andThen(
-        (transaction, collection, docId) ->
-            new KeyClient(context)
-                .keep(transaction, collection, sender, keys.getOrDefault(docId, List.of())));
+    return rights.andThen((transaction, collection, docId) ->
+        new KeyClient(context)
+            .keep(transaction, collection, sender, keys.getOrDefault(docId, List.of())));
   }
 }

@@ -56,10 +56,8 @@ public final class FieldKeyExchange implements RightsSource, AutoCloseable {
   private CompletionStage<?> fetch(PeerId peer, KeyMessages.Listing notice) {
     List<DocId> docIds = notice.items().stream().map(item -> new DocId(item.toUtf8())).toList();
     return activateFor(notice)
-        .thenCompose(
-            done ->
-                new KeyClient(context)
-                    .fetchDocuments(List.of(peer), notice.collectionId(), docIds));
+        .thenCompose(done ->
+            new KeyClient(context).fetchDocuments(List.of(peer), notice.collectionId(), docIds));
   }
 
   private CompletionStage<?> activateFor(KeyMessages.Listing listing) {
@@ -88,11 +86,10 @@ public final class FieldKeyExchange implements RightsSource, AutoCloseable {
         .thenCombine(
             DeliveredKeys.request(context, requests),
             (checks, keys) -> checks.andThen(keys::storingAfter))
-        .exceptionally(
-            failure ->
-                request -> {
-                  throw DeliveredKeys.busy(failure);
-                });
+        .exceptionally(failure ->
+            request -> {
+              throw DeliveredKeys.busy(failure);
+            });
   }
 
   private boolean needsKeys(List<MergeRequest> requests) {

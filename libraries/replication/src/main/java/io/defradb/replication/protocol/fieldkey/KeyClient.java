@@ -47,11 +47,10 @@ record KeyClient(KeyContext context) {
       List<Cid> page = keys.subList(i, Math.min(keys.size(), i + KeyMessages.ITEMS_MAX));
       all = all.thenCompose(found -> addPage(peer, collectionId, page, found));
     }
-    return all.exceptionallyCompose(
-        failure ->
-            RpcException.isUnknownMethod(failure)
-                ? CompletableFuture.completedFuture(List.of())
-                : CompletableFuture.failedFuture(failure));
+    return all.exceptionallyCompose(failure ->
+        RpcException.isUnknownMethod(failure)
+            ? CompletableFuture.completedFuture(List.of())
+            : CompletableFuture.failedFuture(failure));
   }
 
   private CompletionStage<List<SentKey>> addPage(
@@ -65,10 +64,8 @@ record KeyClient(KeyContext context) {
             response -> {
               Set<Cid> requested = new HashSet<>(page);
               KeyMessages.decode(response).stream()
-                  .filter(
-                      key ->
-                          requested.remove(key.cid())
-                              && DocumentKey.uuid(key.block().docId()) != null)
+                  .filter(key ->
+                      requested.remove(key.cid()) && DocumentKey.uuid(key.block().docId()) != null)
                   .forEach(found::add);
               return found;
             },
@@ -81,12 +78,11 @@ record KeyClient(KeyContext context) {
     FieldKeys stored = FieldKeys.of(transaction, collection);
     List<EncryptionBlock> accepted =
         keys.stream()
-            .filter(
-                key ->
-                    stored.find(key.cid()).isEmpty()
-                        && context
-                            .rights(transaction, sender, collection)
-                            .acceptKey(key.block().docId(), key.provenance()))
+            .filter(key ->
+                stored.find(key.cid()).isEmpty()
+                    && context
+                        .rights(transaction, sender, collection)
+                        .acceptKey(key.block().docId(), key.provenance()))
             .map(SentKey::block)
             .toList();
     transaction.merger().keepFieldKeys(collection, accepted);
@@ -130,24 +126,22 @@ record KeyClient(KeyContext context) {
         .thenCompose(keys -> request(peer, collectionId, keys))
         .thenApplyAsync(
             keys -> !keys.isEmpty() && store(peer, collectionId, keys), context.workers())
-        .exceptionally(
-            failure -> {
-              LOG.atWarn()
-                  .addKeyValue("Peer", peer)
-                  .addKeyValue("Error", failure.getMessage())
-                  .log("Fetching the keys of fields failed");
-              return false;
-            });
+        .exceptionally(failure -> {
+          LOG.atWarn()
+              .addKeyValue("Peer", peer)
+              .addKeyValue("Error", failure.getMessage())
+              .log("Fetching the keys of fields failed");
+          return false;
+        });
   }
 
   private List<Cid> wanted(
       Transaction transaction, CollectionVersion collection, List<FieldKeys.Missing> missing) {
     FieldKeys keys = FieldKeys.of(transaction, collection);
     return missing.stream()
-        .filter(
-            it ->
-                keys.find(it.key()).isEmpty()
-                    && context.mayRequest(transaction, collection, it.docId(), it.field()))
+        .filter(it ->
+            keys.find(it.key()).isEmpty()
+                && context.mayRequest(transaction, collection, it.docId(), it.field()))
         .map(FieldKeys.Missing::key)
         .toList();
   }
@@ -157,11 +151,8 @@ record KeyClient(KeyContext context) {
     List<SentKey> returning =
         context
             .database()
-            .read(
-                transaction ->
-                    keys.stream()
-                        .filter(key -> isEvicted(transaction, collectionId, key))
-                        .toList());
+            .read(transaction ->
+                keys.stream().filter(key -> isEvicted(transaction, collectionId, key)).toList());
     if (!returning.isEmpty()) {
       ConflictRetry.OWN.execute(() -> storeOnce(peer, collectionId, returning));
     }
@@ -184,10 +175,9 @@ record KeyClient(KeyContext context) {
       // A block can name the key of another document, whose rights are unknown until it is stored.
       List<SentKey> known =
           keys.stream()
-              .filter(
-                  key ->
-                      transaction.commits().tip(collection, key.block().docId()).isPresent()
-                          || isEvicted(transaction, collectionId, key))
+              .filter(key ->
+                  transaction.commits().tip(collection, key.block().docId()).isPresent()
+                      || isEvicted(transaction, collectionId, key))
               .toList();
       Set<DocId> opened = keep(transaction, collection, peer, known);
       transaction.commit();
@@ -208,27 +198,25 @@ record KeyClient(KeyContext context) {
   private CompletableFuture<Bytes> announce(
       PeerAccess peer, String collectionId, Collection<DocId> docIds) {
     return peer.proveUnlessMember()
-        .thenCompose(
-            identity ->
-                peer.readAs(
-                    identity,
-                    view ->
-                        view.fieldRights(collectionId).stream()
-                            .flatMap(rights -> docIds.stream().filter(rights::mayReadSecret))
-                            .limit(KeyMessages.ITEMS_MAX)
-                            .map(docId -> Bytes.utf8(docId.text()))
-                            .toList()))
-        .thenCompose(
-            items ->
-                items.isEmpty()
-                    ? CompletableFuture.completedFuture(Bytes.EMPTY)
-                    : context
-                        .client()
-                        .callWithin(
-                            peer.peer(),
-                            FieldKeyExchange.NOTICE,
-                            new Listing(collectionId, items).encode(),
-                            TIMEOUT))
+        .thenCompose(identity ->
+            peer.readAs(
+                identity,
+                view ->
+                    view.fieldRights(collectionId).stream()
+                        .flatMap(rights -> docIds.stream().filter(rights::mayReadSecret))
+                        .limit(KeyMessages.ITEMS_MAX)
+                        .map(docId -> Bytes.utf8(docId.text()))
+                        .toList()))
+        .thenCompose(items ->
+            items.isEmpty()
+                ? CompletableFuture.completedFuture(Bytes.EMPTY)
+                : context
+                    .client()
+                    .callWithin(
+                        peer.peer(),
+                        FieldKeyExchange.NOTICE,
+                        new Listing(collectionId, items).encode(),
+                        TIMEOUT))
         .exceptionally(unreachable -> Bytes.EMPTY) // the peer also searches by itself
         .toCompletableFuture();
   }

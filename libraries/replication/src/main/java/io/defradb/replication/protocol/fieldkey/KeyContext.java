@@ -65,10 +65,9 @@ public record KeyContext(
    */
   <T> CompletableFuture<List<T>> read(
       String collectionId, BiFunction<Transaction, CollectionVersion, List<T>> work) {
-    return read(
-        transaction ->
-            PeerRights.withFieldPolicies(transaction, collectionId)
-                .map(found -> work.apply(transaction, found))
-                .orElse(List.of()));
+    return read(transaction ->
+        PeerRights.withFieldPolicies(transaction, collectionId)
+            .map(found -> work.apply(transaction, found))
+            .orElse(List.of()));
   }
 }

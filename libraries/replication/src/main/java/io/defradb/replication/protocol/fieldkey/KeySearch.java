@@ -81,11 +81,10 @@ final class KeySearch implements ConnectionListener {
   private CompletionStage<Outcome> search(PeerId peer, Page last) {
     return context
         .read(transaction -> after(transaction, last))
-        .thenCompose(
-            page ->
-                page.keys.isEmpty() || !context.host().isConnected(peer)
-                    ? Outcome.DONE.now()
-                    : fetch(List.of(peer), page).thenCompose(hasArrived -> search(peer, page)));
+        .thenCompose(page ->
+            page.keys.isEmpty() || !context.host().isConnected(peer)
+                ? Outcome.DONE.now()
+                : fetch(List.of(peer), page).thenCompose(hasArrived -> search(peer, page)));
   }
 
   private CompletionStage<Outcome> poll() {
@@ -93,11 +92,10 @@ final class KeySearch implements ConnectionListener {
     polled = context.database().read(transaction -> after(transaction, last));
     boolean isPassOver = polled.keys.isEmpty() && !last.keys.isEmpty();
     return fetch(nextPeers(), polled)
-        .thenApply(
-            hasArrived ->
-                hasArrived || isPassOver
-                    ? Outcome.AGAIN
-                    : new Outcome.Repeat(context.scheduler().vary(PAUSE)));
+        .thenApply(hasArrived ->
+            hasArrived || isPassOver
+                ? Outcome.AGAIN
+                : new Outcome.Repeat(context.scheduler().vary(PAUSE)));
   }
 
   /** Returns whether any key of a page has arrived. */
@@ -108,10 +106,9 @@ final class KeySearch implements ConnectionListener {
   private static Page after(Transaction transaction, Page last) {
     List<CollectionVersion> left =
         transaction.catalog().active().stream()
-            .filter(
-                it ->
-                    !it.fieldPolicies().isEmpty()
-                        && it.collectionId().compareTo(last.collectionId) >= 0)
+            .filter(it ->
+                !it.fieldPolicies().isEmpty()
+                    && it.collectionId().compareTo(last.collectionId) >= 0)
             .sorted(Comparator.comparing(CollectionVersion::collectionId))
             .toList();
     for (CollectionVersion collection : left) {

@@ -32,15 +32,14 @@ record KeyServer(Function<Listing, CompletionStage<?>> activation)
     return activation
         .apply(request)
         .thenCompose(done -> caller.proveUnlessMember())
-        .thenCompose(
-            identity ->
-                caller.readAs(
-                    identity,
-                    view ->
-                        view.fieldRights(request.collectionId()).stream()
-                            .flatMap(rights -> rights.keys(cids).entrySet().stream())
-                            .map(key -> new SentKey(key.getKey(), key.getValue()))
-                            .toList()))
+        .thenCompose(identity ->
+            caller.readAs(
+                identity,
+                view ->
+                    view.fieldRights(request.collectionId()).stream()
+                        .flatMap(rights -> rights.keys(cids).entrySet().stream())
+                        .map(key -> new SentKey(key.getKey(), key.getValue()))
+                        .toList()))
         .thenApply(KeyMessages::encode);
   }
 

@@ -51,11 +51,10 @@ final class KeyWatch implements AutoCloseable {
     this.subscription =
         context
             .events()
-            .subscribe(
-                event -> {
-                  newestSeq.accumulateAndGet(event.lastSeq(), Math::max);
-                  task.request();
-                });
+            .subscribe(event -> {
+              newestSeq.accumulateAndGet(event.lastSeq(), Math::max);
+              task.request();
+            });
   }
 
   private CompletionStage<Outcome> step() {
@@ -75,15 +74,14 @@ final class KeyWatch implements AutoCloseable {
         }
         readSeq = entry.seq();
         PeerRights.withFieldPolicies(transaction, entry.schemaVersionId())
-            .ifPresent(
-                collection ->
-                    add(
-                        transaction,
-                        collection,
-                        entry,
-                        page.computeIfAbsent(
-                            collection.collectionId(),
-                            id -> new Work(new TreeSet<>(), new ArrayList<>()))));
+            .ifPresent(collection ->
+                add(
+                    transaction,
+                    collection,
+                    entry,
+                    page.computeIfAbsent(
+                        collection.collectionId(),
+                        id -> new Work(new TreeSet<>(), new ArrayList<>()))));
       }
     }
     return page;
@@ -113,19 +111,18 @@ final class KeyWatch implements AutoCloseable {
   private CompletableFuture<Void> run(Map<String, Work> page) {
     var client = new KeyClient(context);
     List<CompletableFuture<?>> running = new ArrayList<>();
-    page.forEach(
-        (collectionId, work) -> {
-          if (!work.missing.isEmpty()) {
-            running.add(client.fetch(search.nextPeers(), collectionId, work.missing));
-          }
-          if (!work.granted.isEmpty()) {
-            running.add(client.fetchDocuments(search.nextPeers(), collectionId, work.granted));
-          }
-          Members members = context.gate().views().rules().members(); // they receive the rights
-          List<PeerId> others =
-              context.peers().stream().filter(peer -> !members.sharesRights(peer)).toList();
-          running.add(client.announce(others, collectionId, work.granted));
-        });
+    page.forEach((collectionId, work) -> {
+      if (!work.missing.isEmpty()) {
+        running.add(client.fetch(search.nextPeers(), collectionId, work.missing));
+      }
+      if (!work.granted.isEmpty()) {
+        running.add(client.fetchDocuments(search.nextPeers(), collectionId, work.granted));
+      }
+      Members members = context.gate().views().rules().members(); // they receive the rights
+      List<PeerId> others =
+          context.peers().stream().filter(peer -> !members.sharesRights(peer)).toList();
+      running.add(client.announce(others, collectionId, work.granted));
+    });
     return CompletableFuture.allOf(running.toArray(CompletableFuture<?>[]::new));
   }
 

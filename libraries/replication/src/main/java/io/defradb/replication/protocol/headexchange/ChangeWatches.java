@@ -79,15 +79,14 @@ public final class ChangeWatches implements ProtocolServer.OfStreams<PeerAccess,
       return ended;
     }
     host.open(peer, List.of(protocol))
-        .whenComplete(
-            (stream, failure) -> {
-              if (stream == null) {
-                ended.complete(null);
-              } else {
-                stream.read(new End(ended));
-                ended.thenRun(stream::reset);
-              }
-            });
+        .whenComplete((stream, failure) -> {
+          if (stream == null) {
+            ended.complete(null);
+          } else {
+            stream.read(new End(ended));
+            ended.thenRun(stream::reset);
+          }
+        });
     return ended;
   }
 
@@ -132,12 +131,11 @@ public final class ChangeWatches implements ProtocolServer.OfStreams<PeerAccess,
     boolean isSchemaChanged = now.generation() != checked.generation() || now.equals(UNKNOWN);
     boolean isLogChanged = isSchemaChanged || now.seq() != checked.seq();
     checked = now;
-    served.forEach(
-        (stream, ended) -> {
-          if (stream.protocol().equals(LOG_PROTOCOL) ? isLogChanged : isSchemaChanged) {
-            ended.complete(null);
-          }
-        });
+    served.forEach((stream, ended) -> {
+      if (stream.protocol().equals(LOG_PROTOCOL) ? isLogChanged : isSchemaChanged) {
+        ended.complete(null);
+      }
+    });
     return served.isEmpty() ? Outcome.DONE : new Outcome.Repeat(CHECK_PAUSE);
   }
 }

@@ -60,14 +60,13 @@ public record CheckClient(ExchangeProtocol protocol) {
       PeerId peer, String collectionId, Inquiry inquiry) {
     return protocol
         .request(peer, new ExchangeRequest.Inquire(collectionId, inquiry), INQUIRY_LIMIT)
-        .thenApply(
-            message -> {
-              Inquiry.Response response = CheckCodec.decodeStates(message);
-              if (response.states().size() != inquiry.documents().size()) {
-                throw new DefraException(ErrorCode.PEER_FAULT, "wrong number of documents");
-              }
-              return response;
-            });
+        .thenApply(message -> {
+          Inquiry.Response response = CheckCodec.decodeStates(message);
+          if (response.states().size() != inquiry.documents().size()) {
+            throw new DefraException(ErrorCode.PEER_FAULT, "wrong number of documents");
+          }
+          return response;
+        });
   }
 
   /** Offers heads to a peer, and completes when it has tried to fetch them. */

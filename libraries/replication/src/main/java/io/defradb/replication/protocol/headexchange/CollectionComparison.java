@@ -101,17 +101,16 @@ public final class CollectionComparison {
             .read(own -> comparison.next(own, protocol.fitted(peer, RangeComparison.RANGES_MAX)))
             .thenCompose(this::compare)
             .thenCompose(receiver)
-            .whenComplete(
-                (isWanted, failure) -> {
-                  requests++;
-                  if (failure != null) {
-                    done.completeExceptionally(failure);
-                  } else if (!isWanted || comparison.isDone() || requests >= REQUESTS_MAX) {
-                    done.complete(null);
-                  } else {
-                    next();
-                  }
-                });
+            .whenComplete((isWanted, failure) -> {
+              requests++;
+              if (failure != null) {
+                done.completeExceptionally(failure);
+              } else if (!isWanted || comparison.isDone() || requests >= REQUESTS_MAX) {
+                done.complete(null);
+              } else {
+                next();
+              }
+            });
   }
 
   private CompletionStage<List<HeadDifference>> compare(List<RangeFingerprint> ranges) {
@@ -119,16 +118,15 @@ public final class CollectionComparison {
     return protocol
         .request(peer, request, responseLimit)
         .thenApply(message -> CompareResponse.decode(message).results())
-        .thenCompose(
-            results -> {
-              if (results.isEmpty()) {
-                throw new DefraException(
-                    ErrorCode.COLLECTION_NOT_FOUND,
-                    "the peer does not have the collection",
-                    "CollectionID",
-                    request.collectionId());
-              }
-              return heads.read(own -> comparison.accept(ranges, results, own));
-            });
+        .thenCompose(results -> {
+          if (results.isEmpty()) {
+            throw new DefraException(
+                ErrorCode.COLLECTION_NOT_FOUND,
+                "the peer does not have the collection",
+                "CollectionID",
+                request.collectionId());
+          }
+          return heads.read(own -> comparison.accept(ranges, results, own));
+        });
   }
 }

@@ -39,9 +39,8 @@ public record ExchangeProtocol(
    */
   public CompletionStage<Bytes> request(PeerId peer, ExchangeRequest request, Duration limit) {
     return host.open(peer, List.of(request.isOfCheck() ? CHECK_ID : ID))
-        .thenCompose(
-            stream ->
-                SingleMessages.request(stream, request.encode(), CompareResponse.BYTES_MAX, limit));
+        .thenCompose(stream ->
+            SingleMessages.request(stream, request.encode(), CompareResponse.BYTES_MAX, limit));
   }
 
   /** Reduces the number of items in a request, so that its messages pass a relay's limit. */
@@ -51,10 +50,9 @@ public record ExchangeProtocol(
 
   /** Returns the result of a comparison, or {@code otherwise} if a node lacks the collection. */
   public static <T> CompletionStage<T> unlessUnknown(CompletionStage<T> comparison, T otherwise) {
-    return comparison.exceptionallyCompose(
-        failure ->
-            Causes.hasCode(failure, ErrorCode.COLLECTION_NOT_FOUND)
-                ? CompletableFuture.completedFuture(otherwise)
-                : CompletableFuture.failedFuture(failure));
+    return comparison.exceptionallyCompose(failure ->
+        Causes.hasCode(failure, ErrorCode.COLLECTION_NOT_FOUND)
+            ? CompletableFuture.completedFuture(otherwise)
+            : CompletableFuture.failedFuture(failure));
   }
 }

@@ -52,11 +52,10 @@ public record UnappliedDocuments(RpcClient client)
     return client
         .call(peer, METHOD, Bytes.wrap(request.toBytes()), LIMIT)
         .thenApply(ProblemCodec::decode)
-        .exceptionallyCompose(
-            failure ->
-                RpcException.isUnknownMethod(failure)
-                    ? CompletableFuture.completedFuture(List.of())
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            RpcException.isUnknownMethod(failure)
+                ? CompletableFuture.completedFuture(List.of())
+                : CompletableFuture.failedFuture(failure));
   }
 
   @Override

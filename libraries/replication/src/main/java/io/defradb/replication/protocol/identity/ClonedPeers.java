@@ -114,11 +114,10 @@ public final class ClonedPeers
   private void request(Connection connection) {
     connection
         .open(List.of(PROTOCOL))
-        .thenCompose(
-            stream -> {
-              stream.closeWrite();
-              return stream.readToEnd(ID_BYTES, LIMIT);
-            })
+        .thenCompose(stream -> {
+          stream.closeWrite();
+          return stream.readToEnd(ID_BYTES, LIMIT);
+        })
         .thenAcceptAsync(
             id -> {
               if (identified.contains(connection)) {

@@ -104,23 +104,22 @@ public final class PeerIdentities
       known.put(peer, new Known(pending, null));
     }
     requestIdentity(peer)
-        .whenComplete(
-            (principal, failure) -> {
-              Duration lifetime = failure == null && !principal.isAnonymous() ? KEPT : FAILURE_KEPT;
-              synchronized (known) {
-                known.computeIfPresent(
-                    peer,
-                    (same, current) ->
-                        current.principal == pending
-                            ? new Known(pending, clock.instant().plus(lifetime))
-                            : current);
-              }
-              if (failure == null) {
-                pending.complete(principal);
-              } else {
-                pending.completeExceptionally(failure);
-              }
-            });
+        .whenComplete((principal, failure) -> {
+          Duration lifetime = failure == null && !principal.isAnonymous() ? KEPT : FAILURE_KEPT;
+          synchronized (known) {
+            known.computeIfPresent(
+                peer,
+                (same, current) ->
+                    current.principal == pending
+                        ? new Known(pending, clock.instant().plus(lifetime))
+                        : current);
+          }
+          if (failure == null) {
+            pending.complete(principal);
+          } else {
+            pending.completeExceptionally(failure);
+          }
+        });
     return pending;
   }
 
@@ -128,17 +127,16 @@ public final class PeerIdentities
     byte[] request = new CborWriter(64).mapHeader(1).text(PEER_ID).text(self.toString()).toBytes();
     return client
         .call(peer, METHOD, Bytes.wrap(request), LIMIT)
-        .handle(
-            (reply, failure) -> {
-              if (failure == null) {
-                return principal(peer, reply);
-              }
-              Throwable cause = Causes.of(failure);
-              if (cause instanceof RpcException) { // the peer does not reveal its identity
-                return Principal.ANONYMOUS;
-              }
-              throw new CompletionException(cause);
-            });
+        .handle((reply, failure) -> {
+          if (failure == null) {
+            return principal(peer, reply);
+          }
+          Throwable cause = Causes.of(failure);
+          if (cause instanceof RpcException) { // the peer does not reveal its identity
+            return Principal.ANONYMOUS;
+          }
+          throw new CompletionException(cause);
+        });
   }
 
   private Principal principal(PeerId peer, Bytes reply) {

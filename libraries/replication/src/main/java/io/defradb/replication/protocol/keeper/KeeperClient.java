@@ -59,14 +59,13 @@ public record KeeperClient(Host host) {
   /** Sends a request whose response has a number for each of {@code count} blocks. */
   public CompletionStage<List<Long>> numbers(PeerAddresses peer, KeeperRequest request, int count) {
     return send(peer, request)
-        .thenApply(
-            in -> {
-              List<Long> numbers = in.list(ByteSource::varint);
-              if (numbers.size() != count) {
-                throw ChainCodec.fault();
-              }
-              return numbers;
-            });
+        .thenApply(in -> {
+          List<Long> numbers = in.list(ByteSource::varint);
+          if (numbers.size() != count) {
+            throw ChainCodec.fault();
+          }
+          return numbers;
+        });
   }
 
   /**
@@ -83,14 +82,13 @@ public record KeeperClient(Host host) {
         .thenCompose(connection -> connection.open(List.of(KeeperRequest.PROTOCOL)))
         .thenCompose(
             stream -> SingleMessages.request(stream, message, KeeperRequest.BYTES_MAX, timeout))
-        .thenApply(
-            response -> {
-              var in = new ByteSource(response.unsafeArray());
-              String error = in.text();
-              if (!error.isEmpty()) {
-                throw new DefraException(ErrorCode.UNAVAILABLE, error);
-              }
-              return in;
-            });
+        .thenApply(response -> {
+          var in = new ByteSource(response.unsafeArray());
+          String error = in.text();
+          if (!error.isEmpty()) {
+            throw new DefraException(ErrorCode.UNAVAILABLE, error);
+          }
+          return in;
+        });
   }
 }

@@ -88,10 +88,9 @@ public sealed interface KeeperRequest {
           new Confirmation(
               in.text(),
               in.bool(),
-              in.list(
-                  each ->
-                      new Confirmation.Verdict(
-                          each.oneOf(Confirmation.Progress.values()), each.bool())));
+              in.list(each ->
+                  new Confirmation.Verdict(
+                      each.oneOf(Confirmation.Progress.values()), each.bool())));
       if (!confirmation.verdicts().isEmpty() && confirmation.verdicts().size() != claims) {
         throw ChainCodec.fault();
       }

@@ -37,11 +37,10 @@ public record KeeperServer(KeeperReader reader, DocumentFetcher fetcher, Consume
   @Override
   public CompletionStage<Bytes> respond(PeerAccess caller, KeeperRequest request) {
     return read(caller, request)
-        .exceptionallyCompose(
-            failure ->
-                failure.getCause() instanceof DefraException known
-                    ? CompletableFuture.completedFuture(new ByteSink().text(known.text()))
-                    : CompletableFuture.failedFuture(failure))
+        .exceptionallyCompose(failure ->
+            failure.getCause() instanceof DefraException known
+                ? CompletableFuture.completedFuture(new ByteSink().text(known.text()))
+                : CompletableFuture.failedFuture(failure))
         .thenApply(out -> Bytes.wrap(out.toBytes()));
   }
 
@@ -58,14 +57,9 @@ public record KeeperServer(KeeperReader reader, DocumentFetcher fetcher, Consume
     if (request instanceof KeeperRequest.Listing listing) {
       return caller
           .catchingUp()
-          .read(
-              view ->
-                  WrittenDocuments.read(
-                      view,
-                      listing.collectionId(),
-                      listing.filter(),
-                      listing.from(),
-                      listing.docIds()))
+          .read(view ->
+              WrittenDocuments.read(
+                  view, listing.collectionId(), listing.filter(), listing.from(), listing.docIds()))
           .thenApply(page -> page.write(new ByteSink().text("")));
     }
     if (request instanceof KeeperRequest.Summary summary) {
@@ -77,12 +71,11 @@ public record KeeperServer(KeeperReader reader, DocumentFetcher fetcher, Consume
             ? reader.heights(
                 caller, below.collectionId(), below.docId(), below.heads(), below.blocks())
             : ages(caller, (KeeperRequest.Ages) request))
-        .thenApply(
-            numbers -> {
-              var out = new ByteSink().text("").varint(numbers.size());
-              numbers.forEach(out::varint);
-              return out;
-            });
+        .thenApply(numbers -> {
+          var out = new ByteSink().text("").varint(numbers.size());
+          numbers.forEach(out::varint);
+          return out;
+        });
   }
 
   private CompletionStage<List<Long>> ages(PeerAccess caller, KeeperRequest.Ages request) {

@@ -55,14 +55,13 @@ public record PullClient(Connection connection) {
         .open(List.of(PullServer.PROTOCOL))
         .thenCompose(
             stream -> SingleMessages.request(stream, request.encode(), RESPONSE_BYTES_MAX, timeout))
-        .thenApply(
-            response -> {
-              try {
-                return decoder.apply(new ByteSource(response.unsafeArray()));
-              } catch (DefraException malformed) {
-                throw new DefraException(
-                    ErrorCode.PEER_FAULT, "the peer's list of changes is malformed");
-              }
-            });
+        .thenApply(response -> {
+          try {
+            return decoder.apply(new ByteSource(response.unsafeArray()));
+          } catch (DefraException malformed) {
+            throw new DefraException(
+                ErrorCode.PEER_FAULT, "the peer's list of changes is malformed");
+          }
+        });
   }
 }

@@ -49,9 +49,8 @@ final class BundleFetch {
 
   /** See {@link HeadFetcher#fetchAndMergeAll}. Two requests run at a time. */
   CompletionStage<Set<Cid>> run(String collectionId, Map<Cid, DocId> heads) {
-    heads.forEach(
-        (cid, docId) ->
-            waiting.add(new CommitBundle(collectionId, docId, cid, new HashMap<>(), Map.of())));
+    heads.forEach((cid, docId) ->
+        waiting.add(new CommitBundle(collectionId, docId, cid, new HashMap<>(), Map.of())));
     return requestRest().thenCombine(requestRest(), (one, other) -> stored);
   }
 
@@ -71,11 +70,10 @@ final class BundleFetch {
         .exceptionally(this::stop)
         .thenComposeAsync(fetched -> request.merge(), services.workers())
         .exceptionally(this::stop)
-        .thenCompose(
-            merged -> {
-              request.release();
-              return requestRest();
-            });
+        .thenCompose(merged -> {
+          request.release();
+          return requestRest();
+        });
   }
 
   private boolean stop(Throwable ignored) {
@@ -150,15 +148,14 @@ final class BundleFetch {
       wanted.clear(); // late blocks are ignored
       return intake
           .receive(from, bundles, assumedAuthor)
-          .thenApply(
-              receipts -> {
-                for (int i = 0; i < receipts.size(); i++) {
-                  if (receipts.get(i).status() == Receipt.Status.STORED) {
-                    stored.add(bundles.get(i).cid());
-                  }
-                }
-                return true;
-              });
+          .thenApply(receipts -> {
+            for (int i = 0; i < receipts.size(); i++) {
+              if (receipts.get(i).status() == Receipt.Status.STORED) {
+                stored.add(bundles.get(i).cid());
+              }
+            }
+            return true;
+          });
     }
 
     synchronized void release() {

@@ -119,12 +119,11 @@ final class CommitRetries {
     if (next != null) {
       incoming
           .receive(next.commit(), next.from(), List.of())
-          .whenComplete(
-              (done, failure) -> {
-                if (!postponeIfBusy(next.commit(), next.from(), failure)) {
-                  receiveNextPostponed();
-                }
-              });
+          .whenComplete((done, failure) -> {
+            if (!postponeIfBusy(next.commit(), next.from(), failure)) {
+              receiveNextPostponed();
+            }
+          });
     }
   }
 

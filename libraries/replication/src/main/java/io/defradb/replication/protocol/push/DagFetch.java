@@ -121,14 +121,13 @@ final class DagFetch {
    * returning document.
    */
   CompletableFuture<Map<Cid, Bytes>> start(List<Cid> tips, List<Bytes> bundled) {
-    onWorker(
-        () -> {
-          if (areAncestorsMissing(tips, bundled) && services.subDags().isSupportedBy(from)) {
-            fetchSubDag();
-          } else {
-            fetchMore();
-          }
-        });
+    onWorker(() -> {
+      if (areAncestorsMissing(tips, bundled) && services.subDags().isSupportedBy(from)) {
+        fetchSubDag();
+      } else {
+        fetchMore();
+      }
+    });
     return result;
   }
 
@@ -148,14 +147,13 @@ final class DagFetch {
     try {
       services
           .workers()
-          .execute(
-              () -> {
-                try {
-                  task.run();
-                } catch (RuntimeException | Error failure) {
-                  result.completeExceptionally(failure);
-                }
-              });
+          .execute(() -> {
+            try {
+              task.run();
+            } catch (RuntimeException | Error failure) {
+              result.completeExceptionally(failure);
+            }
+          });
     } catch (RejectedExecutionException full) {
       result.completeExceptionally(
           new DefraException(ErrorCode.BUSY, "too many commits are being received", full));
@@ -175,15 +173,12 @@ final class DagFetch {
         .fetch(from, request, this::takeSubDag)
         .handle(
             (done, failure) -> LinkException.isCausedBy(failure, LinkException.Reason.RELAY_LIMIT))
-        .thenCompose(
-            isAtLimit ->
-                isAtLimit
-                    ? services.subDags().awaitReconnected(from)
-                    : CompletableFuture.completedFuture(false))
-        .thenAccept(
-            isResumable ->
-                onWorker(
-                    isResumable && totalBytes() > before ? this::fetchSubDag : this::fetchMore));
+        .thenCompose(isAtLimit ->
+            isAtLimit
+                ? services.subDags().awaitReconnected(from)
+                : CompletableFuture.completedFuture(false))
+        .thenAccept(isResumable ->
+            onWorker(isResumable && totalBytes() > before ? this::fetchSubDag : this::fetchMore));
   }
 
   /**
@@ -202,35 +197,33 @@ final class DagFetch {
 
   private CompletionStage<Boolean> takeSubDag(List<Bytes> blocks) {
     var isTaken = new CompletableFuture<Boolean>();
-    onWorker(
-        () -> {
-          int wanted = 0;
-          for (Bytes block : blocks) {
-            Cid cid = BlockCodec.cid(block.unsafeArray());
-            boolean isWanted;
-            synchronized (this) {
-              isWanted = missing.remove(cid);
-            }
-            if (isWanted) {
-              wanted++;
-              arrived(cid, block);
-            }
-          }
-          if (wanted < blocks.size() && lacksNothing()) {
-            isTaken.cancel(false); // the sender has reached commits that this node has
+    onWorker(() -> {
+      int wanted = 0;
+      for (Bytes block : blocks) {
+        Cid cid = BlockCodec.cid(block.unsafeArray());
+        boolean isWanted;
+        synchronized (this) {
+          isWanted = missing.remove(cid);
+        }
+        if (isWanted) {
+          wanted++;
+          arrived(cid, block);
+        }
+      }
+      if (wanted < blocks.size() && lacksNothing()) {
+        isTaken.cancel(false); // the sender has reached commits that this node has
+      } else {
+        isTaken.complete(wanted > 0);
+      }
+    });
+    var unused =
+        result.whenComplete((done, failure) -> {
+          if (failure == null) {
+            isTaken.complete(false);
           } else {
-            isTaken.complete(wanted > 0);
+            isTaken.completeExceptionally(failure); // the rest need not be sent
           }
         });
-    var unused =
-        result.whenComplete(
-            (done, failure) -> {
-              if (failure == null) {
-                isTaken.complete(false);
-              } else {
-                isTaken.completeExceptionally(failure); // the rest need not be sent
-              }
-            });
     return isTaken;
   }
 
@@ -390,35 +383,32 @@ final class DagFetch {
     return services
         .subDags()
         .fetchBlock(from, cid)
-        .exceptionallyCompose(
-            failure -> {
-              if (failure.getCause() instanceof DefraException known
-                  && known.code() == ErrorCode.TOO_LARGE) {
-                // The commit stays valid, and a restart with more memory helps.
-                result.completeExceptionally(
-                    new DefraException(ErrorCode.UNAVAILABLE, "cannot fetch a block", known));
-                return CompletableFuture.failedFuture(known);
-              }
-              return session.fetch(cid, BLOCK_LIMIT);
-            });
+        .exceptionallyCompose(failure -> {
+          if (failure.getCause() instanceof DefraException known
+              && known.code() == ErrorCode.TOO_LARGE) {
+            // The commit stays valid, and a restart with more memory helps.
+            result.completeExceptionally(
+                new DefraException(ErrorCode.UNAVAILABLE, "cannot fetch a block", known));
+            return CompletableFuture.failedFuture(known);
+          }
+          return session.fetch(cid, BLOCK_LIMIT);
+        });
   }
 
   private void fetch(Cid cid) {
     request(cid)
-        .whenComplete(
-            (block, failure) ->
-                onWorker(
-                    () -> {
-                      if (block == null) {
-                        pruned.addUnavailable(cid);
-                      } else {
-                        arrived(cid, block);
-                      }
-                      synchronized (this) {
-                        underWay--;
-                      }
-                      fetchMore();
-                    }));
+        .whenComplete((block, failure) ->
+            onWorker(() -> {
+              if (block == null) {
+                pruned.addUnavailable(cid);
+              } else {
+                arrived(cid, block);
+              }
+              synchronized (this) {
+                underWay--;
+              }
+              fetchMore();
+            }));
   }
 
   private void storeWhenFull() {

@@ -80,14 +80,12 @@ final class EncryptedCommits {
   private CompletableFuture<Boolean> merge(MergeRequest request) {
     return peerMerges
         .submit(request)
-        .thenCompose(
-            outcome ->
-                outcome instanceof MergeOutcome.MissingKeys missing
-                    ? mergeWithKeys(request, missing.keys())
-                    : outcome instanceof MergeOutcome.KeyWaitFull full
-                        ? mergeWithKeys(request, full.keys())
-                        : CompletableFuture.completedFuture(
-                            outcome instanceof MergeOutcome.Applied))
+        .thenCompose(outcome ->
+            outcome instanceof MergeOutcome.MissingKeys missing
+                ? mergeWithKeys(request, missing.keys())
+                : outcome instanceof MergeOutcome.KeyWaitFull full
+                    ? mergeWithKeys(request, full.keys())
+                    : CompletableFuture.completedFuture(outcome instanceof MergeOutcome.Applied))
         .toCompletableFuture();
   }
 
@@ -99,13 +97,12 @@ final class EncryptedCommits {
     return keys.fetch(missing.stream().sorted().limit(KEYS_AT_ONCE).collect(Collectors.toSet()))
         .thenCompose(
             haveArrived -> haveArrived ? merge(request) : CompletableFuture.completedFuture(false))
-        .exceptionally(
-            failure -> {
-              LOG.atWarn()
-                  .addKeyValue("CID", request.cid())
-                  .setCause(failure)
-                  .log("Merging a commit after its keys arrived failed");
-              return false;
-            });
+        .exceptionally(failure -> {
+          LOG.atWarn()
+              .addKeyValue("CID", request.cid())
+              .setCause(failure)
+              .log("Merging a commit after its keys arrived failed");
+          return false;
+        });
   }
 }

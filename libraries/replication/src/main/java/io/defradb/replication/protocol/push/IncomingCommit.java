@@ -262,10 +262,8 @@ final class IncomingCommit {
           Objects.requireNonNull(transfer)
               .fetch
               .supplier()
-              .filter(
-                  peer ->
-                      services.merges.admitsSender(
-                          peer.toString(), Objects.requireNonNull(collection)))
+              .filter(peer ->
+                  services.merges.admitsSender(peer.toString(), Objects.requireNonNull(collection)))
               .map(commit::from)
               .orElse(commit);
     }
@@ -411,14 +409,13 @@ final class IncomingCommit {
   /** Enters a state until {@code stage} completes, and continues with {@code next} on success. */
   private <T> void await(State waiting, CompletionStage<T> stage, Consumer<T> next) {
     state = waiting;
-    stage.whenComplete(
-        (value, failure) -> {
-          if (failure == null) {
-            step(() -> next.accept(value));
-          } else {
-            onFailure(Causes.of(failure));
-          }
-        });
+    stage.whenComplete((value, failure) -> {
+      if (failure == null) {
+        step(() -> next.accept(value));
+      } else {
+        onFailure(Causes.of(failure));
+      }
+    });
   }
 
   private void step(Runnable action) {

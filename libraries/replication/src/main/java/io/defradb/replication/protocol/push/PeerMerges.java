@@ -24,18 +24,16 @@ record PeerMerges(MergeQueue merges, PeerProof proof, UnauthorizedCommits unauth
   CompletionStage<MergeOutcome> submit(MergeRequest request) {
     return merges
         .submit(request)
-        .thenCompose(
-            outcome ->
-                outcome instanceof MergeOutcome.Refused some && isOpen(some, request)
-                    ? submitProved(some, request)
-                    : CompletableFuture.completedFuture(outcome))
-        .thenApply(
-            outcome -> {
-              if (outcome instanceof MergeOutcome.Refused some) {
-                throw unauthorized.note(some.refusals(), request.peerId());
-              }
-              return outcome;
-            });
+        .thenCompose(outcome ->
+            outcome instanceof MergeOutcome.Refused some && isOpen(some, request)
+                ? submitProved(some, request)
+                : CompletableFuture.completedFuture(outcome))
+        .thenApply(outcome -> {
+          if (outcome instanceof MergeOutcome.Refused some) {
+            throw unauthorized.note(some.refusals(), request.peerId());
+          }
+          return outcome;
+        });
   }
 
   private static boolean isOpen(MergeOutcome.Refused some, MergeRequest request) {
@@ -47,10 +45,9 @@ record PeerMerges(MergeQueue merges, PeerProof proof, UnauthorizedCommits unauth
       MergeOutcome.Refused before, MergeRequest request) {
     return proof
         .of(PeerId.parse(request.peerId()))
-        .thenCompose(
-            peer ->
-                peer.isAnonymous()
-                    ? CompletableFuture.completedFuture(before)
-                    : merges.submit(request.broughtBy(peer)));
+        .thenCompose(peer ->
+            peer.isAnonymous()
+                ? CompletableFuture.completedFuture(before)
+                : merges.submit(request.broughtBy(peer)));
   }
 }

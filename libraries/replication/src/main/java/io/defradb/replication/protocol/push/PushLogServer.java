@@ -52,14 +52,10 @@ public record PushLogServer(
   public CompletionStage<Bytes> respond(PeerId caller, Push push) {
     return precondition
         .apply(caller, push.log.collectionId())
-        .thenCompose(
-            met ->
-                push.isProbe
-                    ? receiver.probe(push.log, caller)
-                    : receiver.receive(push.log, caller))
-        .handle(
-            (problems, failure) ->
-                answer(problems, failure, failure != null && isMember.test(caller)));
+        .thenCompose(met ->
+            push.isProbe ? receiver.probe(push.log, caller) : receiver.receive(push.log, caller))
+        .handle((problems, failure) ->
+            answer(problems, failure, failure != null && isMember.test(caller)));
   }
 
   /**

@@ -79,21 +79,19 @@ public final class ResumingPushes {
       long requests = subDags.countNewRequests(key.peer);
       sender
           .send(key.peer, isTrimmed ? log.withBelow(bytesMax) : log, limit)
-          .whenComplete(
-              (problems, failure) -> {
-                if (failure != null && isWorthRepeating(failure, requests, isLimited)) {
-                  host.loop()
-                      .schedule(
-                          PAUSE, () -> subDags.awaitIdentified(key.peer).thenRun(this::attempt));
-                  return;
-                }
-                running.remove(key);
-                if (failure == null) {
-                  result.complete(problems);
-                } else {
-                  result.completeExceptionally(failure);
-                }
-              });
+          .whenComplete((problems, failure) -> {
+            if (failure != null && isWorthRepeating(failure, requests, isLimited)) {
+              host.loop()
+                  .schedule(PAUSE, () -> subDags.awaitIdentified(key.peer).thenRun(this::attempt));
+              return;
+            }
+            running.remove(key);
+            if (failure == null) {
+              result.complete(problems);
+            } else {
+              result.completeExceptionally(failure);
+            }
+          });
     }
 
     /** A limited connection gets a second chance, because other streams may have used it up. */

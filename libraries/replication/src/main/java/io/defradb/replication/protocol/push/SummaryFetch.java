@@ -71,10 +71,9 @@ final class SummaryFetch {
     return fetched
         .whenComplete((done, failure) -> session.close())
         .thenApply(done -> services.fetching().database().read(this::findLostWrites))
-        .thenCompose(
-            lost ->
-                merge(commit.merge(blocks.all()).with(summary))
-                    .thenRun(() -> lost.forEach(services.problems()::warnOfSummarized)));
+        .thenCompose(lost ->
+            merge(commit.merge(blocks.all()).with(summary))
+                .thenRun(() -> lost.forEach(services.problems()::warnOfSummarized)));
   }
 
   /**
@@ -90,15 +89,9 @@ final class SummaryFetch {
     return commits.heads(docId).stream()
         .flatMap(heads -> heads.fields().stream())
         .filter(own -> loses(own, markers, transaction))
-        .map(
-            own ->
-                new Problem(
-                    Notice.LOST_WRITE,
-                    collection.name(),
-                    docId.text(),
-                    own.fieldName(),
-                    "",
-                    detail))
+        .map(own ->
+            new Problem(
+                Notice.LOST_WRITE, collection.name(), docId.text(), own.fieldName(), "", detail))
         .toList();
   }
 
@@ -111,20 +104,17 @@ final class SummaryFetch {
         && collection.field(name).filter(it -> !it.crdt().isCounter()).isPresent()
         && !collection.isSecret(name)
         && !theirs.heads().stream()
-            .allMatch(
-                head ->
-                    merger.isApplied(head)
-                        || (markers.cut() != null && markers.fingerprint(head) > 0))
+            .allMatch(head ->
+                merger.isApplied(head) || (markers.cut() != null && markers.fingerprint(head) > 0))
         && height(theirs.heads(), transaction) < height(own.heads(), transaction);
   }
 
   private long height(List<Cid> heads, Transaction transaction) {
     return heads.stream()
-        .flatMap(
-            cid ->
-                Optional.ofNullable(blocks.all().getOrDefault(cid, transaction.commits().raw(cid)))
-                    .map(raw -> transaction.merger().decode(cid, raw))
-                    .stream())
+        .flatMap(cid ->
+            Optional.ofNullable(blocks.all().getOrDefault(cid, transaction.commits().raw(cid)))
+                .map(raw -> transaction.merger().decode(cid, raw))
+                .stream())
         .mapToLong(block -> block.delta().priority())
         .max()
         .orElse(0);
@@ -150,11 +140,10 @@ final class SummaryFetch {
               }
             },
             services.fetching().workers())
-        .exceptionally(
-            failure -> {
-              result.completeExceptionally(failure);
-              return null;
-            });
+        .exceptionally(failure -> {
+          result.completeExceptionally(failure);
+          return null;
+        });
   }
 
   /** Returns nothing for a block that the sender lacks. The merge fails if it needs that block. */
@@ -164,35 +153,32 @@ final class SummaryFetch {
         .fetch(cid, BLOCK_LIMIT)
         .exceptionallyCompose(tooLarge -> subDags.fetchBlock(commit.owner(), cid))
         .thenApply(Optional::of)
-        .exceptionallyCompose(
-            failure ->
-                Causes.hasCode(failure, ErrorCode.BLOCK_NOT_FOUND)
-                    ? CompletableFuture.completedFuture(Optional.empty())
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            Causes.hasCode(failure, ErrorCode.BLOCK_NOT_FOUND)
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : CompletableFuture.failedFuture(failure));
   }
 
   private CompletionStage<Void> merge(MergeRequest request) {
     return services
         .peerMerges()
         .submit(request)
-        .thenCompose(
-            outcome ->
-                outcome instanceof MergeOutcome.MissingKeys missing
-                    ? services.encrypted().mergeWithKeys(request, missing.keys())
-                    : CompletableFuture.completedFuture(true))
-        .thenAccept(
-            isApplied -> {
-              if (!isApplied) {
-                throw new DefraException(
-                    ErrorCode.UNAVAILABLE,
-                    "the receiving node lacks the encryption key of a document whose history is cut."
-                        + " Start both nodes with --kms pubsub");
-              }
-              LOG.atDebug()
-                  .addKeyValue("Peer", commit.owner())
-                  .addKeyValue("Collection", collection.name())
-                  .addKeyValue("DocID", commit.docId())
-                  .log("Merged the summary of a document whose history is cut");
-            });
+        .thenCompose(outcome ->
+            outcome instanceof MergeOutcome.MissingKeys missing
+                ? services.encrypted().mergeWithKeys(request, missing.keys())
+                : CompletableFuture.completedFuture(true))
+        .thenAccept(isApplied -> {
+          if (!isApplied) {
+            throw new DefraException(
+                ErrorCode.UNAVAILABLE,
+                "the receiving node lacks the encryption key of a document whose history is cut."
+                    + " Start both nodes with --kms pubsub");
+          }
+          LOG.atDebug()
+              .addKeyValue("Peer", commit.owner())
+              .addKeyValue("Collection", collection.name())
+              .addKeyValue("DocID", commit.docId())
+              .log("Merged the summary of a document whose history is cut");
+        });
   }
 }

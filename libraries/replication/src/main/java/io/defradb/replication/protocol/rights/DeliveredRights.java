@@ -74,9 +74,8 @@ final class DeliveredRights implements SenderRights {
     return attempt
         .apply(this)
         .thenApply(this::deferIfRefused)
-        .exceptionallyCompose(
-            failure ->
-                missing.isEmpty() ? CompletableFuture.failedFuture(failure) : repeat(attempt));
+        .exceptionallyCompose(failure ->
+            missing.isEmpty() ? CompletableFuture.failedFuture(failure) : repeat(attempt));
   }
 
   private MergeOutcome deferIfRefused(MergeOutcome outcome) {
@@ -109,11 +108,10 @@ final class DeliveredRights implements SenderRights {
       var lookup = services.lookups.request(peer(), document.collectionId, document.docId);
       requested.put(
           document,
-          lookup.thenApply(
-              stated -> {
-                recordSuccess.run();
-                return stated;
-              }));
+          lookup.thenApply(stated -> {
+            recordSuccess.run();
+            return stated;
+          }));
     }
     missing.clear();
     return CompletableFuture.allOf(requested.values().toArray(CompletableFuture<?>[]::new));

@@ -75,17 +75,16 @@ final class Lookups {
     }
     List<DocId> docIds = batch.stream().map(Waiting::docId).distinct().toList();
     send(peer, batch.get(0).collectionId, docIds, new HashMap<>())
-        .whenComplete(
-            (stated, failure) -> {
-              context.host().loop().execute(() -> sendNext(peer));
-              for (Waiting waiting : batch) {
-                if (failure == null) {
-                  waiting.result.complete(Optional.ofNullable(stated.get(waiting.docId)));
-                } else {
-                  waiting.result.completeExceptionally(failure);
-                }
-              }
-            });
+        .whenComplete((stated, failure) -> {
+          context.host().loop().execute(() -> sendNext(peer));
+          for (Waiting waiting : batch) {
+            if (failure == null) {
+              waiting.result.complete(Optional.ofNullable(stated.get(waiting.docId)));
+            } else {
+              waiting.result.completeExceptionally(failure);
+            }
+          }
+        });
   }
 
   /** Adds the rights that the peer states to {@code stated}, and returns it. */

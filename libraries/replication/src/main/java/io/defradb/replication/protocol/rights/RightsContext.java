@@ -73,12 +73,11 @@ record RightsContext(
 
   /** Commits the changes of {@code task}, which runs again after a conflict. */
   void write(Origin origin, Consumer<Transaction> task) {
-    ConflictRetry.OWN.execute(
-        () -> {
-          try (Transaction transaction = database.begin(origin)) {
-            task.accept(transaction);
-            transaction.commit();
-          }
-        });
+    ConflictRetry.OWN.execute(() -> {
+      try (Transaction transaction = database.begin(origin)) {
+        task.accept(transaction);
+        transaction.commit();
+      }
+    });
   }
 }

@@ -99,11 +99,10 @@ record RightsReceiver(RightsContext context, Warnings warnings) {
             }
           });
     }
-    results.forEach(
-        (docId, result) -> {
-          examples.put(result.outcome, docId);
-          warn(docId, result);
-        });
+    results.forEach((docId, result) -> {
+      examples.put(result.outcome, docId);
+      warn(docId, result);
+    });
     examples.forEach((outcome, docId) -> log(peer, outcome, docId));
     return isComplete.get();
   }

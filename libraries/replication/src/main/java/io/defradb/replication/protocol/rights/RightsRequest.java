@@ -77,10 +77,8 @@ sealed interface RightsRequest {
     }
     return connection
         .open(List.of(PROTOCOL))
-        .thenCompose(
-            stream ->
-                SingleMessages.request(
-                    stream, encode(), RightsPage.BYTES_MAX, Duration.ofSeconds(30)))
+        .thenCompose(stream ->
+            SingleMessages.request(stream, encode(), RightsPage.BYTES_MAX, Duration.ofSeconds(30)))
         .thenApply(RightsPage::decode);
   }
 }

@@ -102,19 +102,18 @@ final class Subscribers {
       long to = Math.min(newest, from + ENTRIES_MAX);
       boolean isProtected = !PeerRights.protectedCollections(transaction).isEmpty();
       Slices.Changes changes = transaction.slices().changes(isProtected ? from : to, to);
-      subscribers.forEach(
-          (peer, subscriber) -> {
-            boolean wasDue = subscriber.isDue;
-            if (!wasDue
-                && (isComplete
-                    || mayConcern(changes, subscriber, transaction.catalog().generation()))) {
-              subscriber.isDue = isDue(transaction, peer, subscriber, changes);
-            }
-            subscriber.seq = Math.max(subscriber.seq, to);
-            if (subscriber.isDue && (!wasDue || isComplete) && !subscriber.isSending) {
-              sendNotice(peer, subscriber);
-            }
-          });
+      subscribers.forEach((peer, subscriber) -> {
+        boolean wasDue = subscriber.isDue;
+        if (!wasDue
+            && (isComplete
+                || mayConcern(changes, subscriber, transaction.catalog().generation()))) {
+          subscriber.isDue = isDue(transaction, peer, subscriber, changes);
+        }
+        subscriber.seq = Math.max(subscriber.seq, to);
+        if (subscriber.isDue && (!wasDue || isComplete) && !subscriber.isSending) {
+          sendNotice(peer, subscriber);
+        }
+      });
       return (to < newest ? new Outcome.Repeat(DELAY) : Outcome.DONE).now();
     }
   }
@@ -137,24 +136,22 @@ final class Subscribers {
         || subscriber.slices.stream()
             .flatMap(it -> changes.of(it).stream())
             .filter(entry -> entry.seq() > subscriber.seq)
-            .anyMatch(
-                entry -> {
-                  Offer offer = offers.get(LoggedCollection.id(transaction, entry));
-                  return offer != null && offer.isAffectedBy(entry);
-                });
+            .anyMatch(entry -> {
+              Offer offer = offers.get(LoggedCollection.id(transaction, entry));
+              return offer != null && offer.isAffectedBy(entry);
+            });
   }
 
   private void sendNotice(PeerId peer, Subscriber subscriber) {
     subscriber.isSending = true;
     new RightsRequest.Notice()
         .send(context.host(), peer)
-        .whenComplete(
-            (page, failure) -> {
-              if (failure == null) {
-                waiting.remove(peer, subscriber);
-              } else {
-                subscriber.isSending = false;
-              }
-            });
+        .whenComplete((page, failure) -> {
+          if (failure == null) {
+            waiting.remove(peer, subscriber);
+          } else {
+            subscriber.isSending = false;
+          }
+        });
   }
 }

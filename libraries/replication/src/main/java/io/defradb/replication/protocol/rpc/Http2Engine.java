@@ -123,12 +123,11 @@ final class Http2Engine implements StreamReader {
       if (bytes.length() > 0 && !isClosed) {
         stream
             .write(bytes)
-            .whenComplete(
-                (done, failure) -> {
-                  if (failure != null) {
-                    stream.execute(() -> endCalls(failureOf(failure)));
-                  }
-                });
+            .whenComplete((done, failure) -> {
+              if (failure != null) {
+                stream.execute(() -> endCalls(failureOf(failure)));
+              }
+            });
       }
     }
     if (!channel.isOpen()) {

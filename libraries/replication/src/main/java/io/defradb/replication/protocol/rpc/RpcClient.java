@@ -79,14 +79,13 @@ public final class RpcClient {
                         ErrorCode.PEER_TIMEOUT, "the peer did not respond in time", "Peer", peer)));
     answer.whenComplete((reply, failure) -> timeout.cancel()); // the timer retains the response
     connection(peer)
-        .whenComplete(
-            (connection, failure) -> {
-              if (connection == null) {
-                answer.completeExceptionally(failure);
-              } else {
-                connection.call(method, request, longest, answer);
-              }
-            });
+        .whenComplete((connection, failure) -> {
+          if (connection == null) {
+            answer.completeExceptionally(failure);
+          } else {
+            connection.call(method, request, longest, answer);
+          }
+        });
     return answer;
   }
 
@@ -97,15 +96,14 @@ public final class RpcClient {
       return known;
     }
     host.open(peer, List.of(RpcServer.PROTOCOL))
-        .whenComplete(
-            (stream, failure) -> {
-              if (stream == null) {
-                connections.remove(peer, opening);
-                opening.completeExceptionally(failure);
-              } else {
-                stream.execute(() -> start(peer, stream, opening));
-              }
-            });
+        .whenComplete((stream, failure) -> {
+          if (stream == null) {
+            connections.remove(peer, opening);
+            opening.completeExceptionally(failure);
+          } else {
+            stream.execute(() -> start(peer, stream, opening));
+          }
+        });
     return opening;
   }
 

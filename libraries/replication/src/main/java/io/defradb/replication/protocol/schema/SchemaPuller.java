@@ -26,16 +26,14 @@ public record SchemaPuller(Host host, Database database, Executor workers) {
     return CompletableFuture.supplyAsync(
             () -> SchemaMessages.request(request.collections(), database.read(SchemaPuller::known)),
             workers)
-        .thenCompose(
-            message ->
-                host.open(peer, List.of(SchemaMessages.PROTOCOL))
-                    .thenCompose(
-                        stream ->
-                            SingleMessages.request(
-                                stream,
-                                message,
-                                SchemaMessages.RESPONSE_BYTES_MAX,
-                                SchemaMessages.TIMEOUT)))
+        .thenCompose(message ->
+            host.open(peer, List.of(SchemaMessages.PROTOCOL))
+                .thenCompose(stream ->
+                    SingleMessages.request(
+                        stream,
+                        message,
+                        SchemaMessages.RESPONSE_BYTES_MAX,
+                        SchemaMessages.TIMEOUT)))
         .exceptionallyCompose(failure -> CompletableFuture.failedFuture(explained(failure, peer)))
         .thenApplyAsync(
             response ->
@@ -51,16 +49,14 @@ public record SchemaPuller(Host host, Database database, Executor workers) {
   private static List<String> known(Transaction transaction) {
     Catalog catalog = transaction.catalog();
     return catalog.active().stream()
-        .filter(
-            type ->
-                catalog.versionsOf(type.collectionId()).stream()
-                    .allMatch(
-                        it ->
-                            it.transformJson() == null
-                                && !it.isLeftOver()
-                                && it.previousVersionId()
-                                    .map(id -> catalog.byVersionId(id).isPresent())
-                                    .orElse(true)))
+        .filter(type ->
+            catalog.versionsOf(type.collectionId()).stream()
+                .allMatch(it ->
+                    it.transformJson() == null
+                        && !it.isLeftOver()
+                        && it.previousVersionId()
+                            .map(id -> catalog.byVersionId(id).isPresent())
+                            .orElse(true)))
         .map(CollectionVersion::versionId)
         .toList();
   }

@@ -95,15 +95,14 @@ final class PartServer implements ProtocolServer.OfStreams<BlockSource, PartServ
     EventLoop.Timer timeout = ProgressTimeout.start(stream.connection(), IDLE_MAX, stream::reset);
     stream
         .write(part.slice(from, to))
-        .whenComplete(
-            (written, failure) -> {
-              timeout.cancel();
-              if (failure == null) {
-                write(stream, part, to, sent);
-              } else {
-                sent.completeExceptionally(failure);
-              }
-            });
+        .whenComplete((written, failure) -> {
+          timeout.cancel();
+          if (failure == null) {
+            write(stream, part, to, sent);
+          } else {
+            sent.completeExceptionally(failure);
+          }
+        });
   }
 
   /**

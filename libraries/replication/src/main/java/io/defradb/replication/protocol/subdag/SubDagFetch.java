@@ -40,13 +40,12 @@ final class SubDagFetch extends MessageReader {
   }
 
   CompletionStage<Void> start(SubDagRequest request) {
-    loop.run(
-        () -> {
-          await();
-          stream.read(this);
-          stream.write(frame(request.encode()));
-          stream.closeWrite();
-        });
+    loop.run(() -> {
+      await();
+      stream.read(this);
+      stream.write(frame(request.encode()));
+      stream.closeWrite();
+    });
     return done;
   }
 

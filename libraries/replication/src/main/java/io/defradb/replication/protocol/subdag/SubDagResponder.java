@@ -85,11 +85,10 @@ final class SubDagResponder extends MessageReader {
 
   /** Starts waiting for the request. Completes at the end of the response, on any event loop. */
   CompletionStage<Void> start() {
-    stream.execute(
-        () -> {
-          restartTimeout();
-          stream.read(this);
-        });
+    stream.execute(() -> {
+      restartTimeout();
+      stream.read(this);
+    });
     return ended;
   }
 
@@ -123,16 +122,15 @@ final class SubDagResponder extends MessageReader {
       stream.execute(() -> finish(rest));
       return;
     }
-    services.loop.execute(
-        () -> {
-          try {
-            source
-                .read(stream.remotePeer(), cids, Math.min(messageBytes, BlockFrames.MESSAGE_BYTES))
-                .whenComplete((blocks, failure) -> found(walk, cids, blocks));
-          } catch (RuntimeException full) {
-            giveUp();
-          }
-        });
+    services.loop.execute(() -> {
+      try {
+        source
+            .read(stream.remotePeer(), cids, Math.min(messageBytes, BlockFrames.MESSAGE_BYTES))
+            .whenComplete((blocks, failure) -> found(walk, cids, blocks));
+      } catch (RuntimeException full) {
+        giveUp();
+      }
+    });
   }
 
   /** Handles blocks from the source, on the thread that read them. */
@@ -158,15 +156,14 @@ final class SubDagResponder extends MessageReader {
       flushLevel = levels + Math.min(levels, LEVELS_MAX);
       stream
           .write(nextMessage())
-          .whenComplete(
-              (written, failure) -> {
-                if (failure == null) {
-                  stream.execute(this::restartTimeout);
-                  read(walk);
-                } else {
-                  giveUp();
-                }
-              });
+          .whenComplete((written, failure) -> {
+            if (failure == null) {
+              stream.execute(this::restartTimeout);
+              read(walk);
+            } else {
+              giveUp();
+            }
+          });
     } else {
       read(walk);
     }
@@ -191,11 +188,10 @@ final class SubDagResponder extends MessageReader {
   }
 
   private void giveUp() {
-    stream.execute(
-        () -> {
-          stream.reset();
-          release();
-        });
+    stream.execute(() -> {
+      stream.reset();
+      release();
+    });
   }
 
   private void release() {

@@ -133,14 +133,13 @@ public final class SubDags {
       end(peer);
     } else {
       host.connect(new PeerAddresses(peer, List.of()))
-          .whenComplete(
-              (connection, failure) -> {
-                if (connection == null) {
-                  end(peer);
-                } else {
-                  host.loop().schedule(IDENTIFY_TIMEOUT, () -> end(peer));
-                }
-              });
+          .whenComplete((connection, failure) -> {
+            if (connection == null) {
+              end(peer);
+            } else {
+              host.loop().schedule(IDENTIFY_TIMEOUT, () -> end(peer));
+            }
+          });
     }
     return identification;
   }

@@ -73,27 +73,23 @@ public final class CommitTopics {
     ids.forEach(id -> names.add(topic(id)));
     return topics
         .subscribers(names)
-        .thenApply(
-            found ->
-                id -> {
-                  Set<PeerId> own = found.getOrDefault(topic(id), Set.of());
-                  if (subnet.isEmpty()) {
-                    return own;
-                  }
-                  Set<PeerId> others = new HashSet<>(found.getOrDefault(id, Set.of()));
-                  others.removeIf(knowsSubnets);
-                  return union(own, others);
-                });
+        .thenApply(found ->
+            id -> {
+              Set<PeerId> own = found.getOrDefault(topic(id), Set.of());
+              if (subnet.isEmpty()) {
+                return own;
+              }
+              Set<PeerId> others = new HashSet<>(found.getOrDefault(id, Set.of()));
+              others.removeIf(knowsSubnets);
+              return union(own, others);
+            });
   }
 
   /** Returns to which of the given collections and documents a connected peer subscribes. */
   public CompletionStage<Set<String>> subscriptions(PeerId peer, Collection<String> ids) {
     return subscribers(ids)
-        .thenApply(
-            found ->
-                ids.stream()
-                    .filter(id -> found.apply(id).contains(peer))
-                    .collect(Collectors.toSet()));
+        .thenApply(found ->
+            ids.stream().filter(id -> found.apply(id).contains(peer)).collect(Collectors.toSet()));
   }
 
   private static Set<PeerId> union(Set<PeerId> some, Set<PeerId> others) {

@@ -149,13 +149,12 @@ public final class RequestReplyTopics implements AutoCloseable {
   CompletionStage<Integer> publish(String topic, Bytes data, Predicate<PeerId> isRecipient) {
     return pubSub
         .peers(topic)
-        .thenCompose(
-            peers ->
-                peers.stream().noneMatch(isRecipient)
-                    ? CompletableFuture.completedFuture(0)
-                    : CompletableFuture.supplyAsync(
-                            () -> pubSub.publish(topic, data, isRecipient), workers)
-                        .thenCompose(sent -> sent));
+        .thenCompose(peers ->
+            peers.stream().noneMatch(isRecipient)
+                ? CompletableFuture.completedFuture(0)
+                : CompletableFuture.supplyAsync(
+                        () -> pubSub.publish(topic, data, isRecipient), workers)
+                    .thenCompose(sent -> sent));
   }
 
   /** See {@link PubSub#subscribers}. */

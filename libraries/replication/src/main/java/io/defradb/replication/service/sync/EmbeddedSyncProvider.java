@@ -82,13 +82,11 @@ public final class EmbeddedSyncProvider implements SyncProvider {
       Catalog catalog = transaction.catalog();
       for (Map<String, String> filters :
           List.of(context.settings().pushed(), context.settings().pulled())) {
-        filters.forEach(
-            (name, filter) ->
-                catalog
-                    .activeByName(name)
-                    .ifPresent(
-                        collection ->
-                            context.links().filters().compile(collection, filter, catalog)));
+        filters.forEach((name, filter) ->
+            catalog
+                .activeByName(name)
+                .ifPresent(
+                    collection -> context.links().filters().compile(collection, filter, catalog)));
       }
     }
   }

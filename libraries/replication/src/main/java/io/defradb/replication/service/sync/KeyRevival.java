@@ -68,11 +68,10 @@ final class KeyRevival {
             .activeByName(entry.collection())
             .filter(it -> it.identity().hasKey() && Generations.areCounted(it))
             .filter(it -> it.policy() == null) // the new document would have another owner
-            .ifPresent(
-                it ->
-                    store
-                        .named(Notice.DELETED_ID, it.name())
-                        .forEach(docId -> found.add(new Lost(it, docId))));
+            .ifPresent(it ->
+                store
+                    .named(Notice.DELETED_ID, it.name())
+                    .forEach(docId -> found.add(new Lost(it, docId))));
       }
     }
     return found;
@@ -121,12 +120,11 @@ final class KeyRevival {
         transaction
             .documents(Principal.NODE)
             .asOf(collection, Objects.requireNonNull(entry.cid()), false, bytes -> {})
-            .forEach(
-                first ->
-                    increments
-                        .keySet()
-                        .removeAll(
-                            InitialCounters.among(collection, values(collection, first)).keySet()));
+            .forEach(first ->
+                increments
+                    .keySet()
+                    .removeAll(
+                        InitialCounters.among(collection, values(collection, first)).keySet()));
       }
     }
     increments.keySet().forEach(name -> values.put(name, Value.NULL));
@@ -138,10 +136,9 @@ final class KeyRevival {
         && !increments.isEmpty()
         && InitialCounters.among(collection, values).isEmpty()
         && values.keySet().stream()
-            .allMatch(
-                name ->
-                    collection.field(name).orElseThrow().crdt().isCounter()
-                        || live.value(collection.indexOf(name)).equals(values.get(name)))) {
+            .allMatch(name ->
+                collection.field(name).orElseThrow().crdt().isCounter()
+                    || live.value(collection.indexOf(name)).equals(values.get(name)))) {
       transaction
           .writer(Principal.NODE)
           .forCopies()

@@ -38,19 +38,18 @@ record PeerTypes(SyncContext context, Executor steps, PeerId peer) {
     return context
         .services()
         .pullType(peer, name, this::mayMove)
-        .handle(
-            (result, thrown) -> {
-              Throwable cause = Causes.ofNullable(thrown);
-              if (cause == null) {
-                result.collections().forEach(this::log);
-              } else if (!(cause instanceof DefraException failure)
-                  || !context.links().host().isConnected(peer)) {
-                throw new CompletionException(cause);
-              } else if (failure.code() != ErrorCode.COLLECTION_NOT_FOUND) {
-                failures.put(name, failure.getMessage());
-              }
-              return failures;
-            });
+        .handle((result, thrown) -> {
+          Throwable cause = Causes.ofNullable(thrown);
+          if (cause == null) {
+            result.collections().forEach(this::log);
+          } else if (!(cause instanceof DefraException failure)
+              || !context.links().host().isConnected(peer)) {
+            throw new CompletionException(cause);
+          } else if (failure.code() != ErrorCode.COLLECTION_NOT_FOUND) {
+            failures.put(name, failure.getMessage());
+          }
+          return failures;
+        });
   }
 
   /**

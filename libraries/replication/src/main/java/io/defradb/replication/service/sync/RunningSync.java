@@ -46,11 +46,10 @@ public final class RunningSync implements Sync {
         services
             .links()
             .events()
-            .subscribe(
-                advanced -> {
-                  driver.logAdvanced();
-                  changes.raise();
-                });
+            .subscribe(advanced -> {
+              driver.logAdvanced();
+              changes.raise();
+            });
     driver.logAdvanced();
   }
 
@@ -81,12 +80,11 @@ public final class RunningSync implements Sync {
     requireOpen();
     Set<UndeliveredWrites> selected = Set.copyOf(seen);
     List<AccountEntry> hidden =
-        driver.whileOpen(
-            () ->
-                services
-                    .links()
-                    .accounting()
-                    .acknowledgeIf(entry -> selected.contains(convert(entry))));
+        driver.whileOpen(() ->
+            services
+                .links()
+                .accounting()
+                .acknowledgeIf(entry -> selected.contains(convert(entry))));
     changes.raise();
     return convert(hidden);
   }
@@ -94,11 +92,10 @@ public final class RunningSync implements Sync {
   @Override
   public void acknowledgeConflicts(String collection) {
     requireOpen();
-    driver.whileOpen(
-        () -> {
-          new ConflictWarnings(services.links().database()).acknowledge(collection);
-          return collection;
-        });
+    driver.whileOpen(() -> {
+      new ConflictWarnings(services.links().database()).acknowledge(collection);
+      return collection;
+    });
     changes.raise();
   }
 

@@ -28,11 +28,10 @@ record SyncContext(
 
   /** Returns the named collections that exist, sorted by name. */
   List<CollectionVersion> collections() {
-    return database.read(
-        transaction ->
-            settings.collections().stream()
-                .flatMap(name -> transaction.catalog().activeByName(name).stream())
-                .toList());
+    return database.read(transaction ->
+        settings.collections().stream()
+            .flatMap(name -> transaction.catalog().activeByName(name).stream())
+            .toList());
   }
 
   boolean isPushed(CollectionVersion collection) {

@@ -25,14 +25,13 @@ class TurnExecutorTest {
     for (int i = 0; i < 1_000; i++) {
       int scan = i;
       var done = new AtomicInteger();
-      turns.execute(
-          () -> {
-            if (done.incrementAndGet() == 2) {
-              running.add(scan);
-              counts.add(running.size());
-            }
-            return done.get() == TURNS && running.remove(scan) && finished.add("long");
-          });
+      turns.execute(() -> {
+        if (done.incrementAndGet() == 2) {
+          running.add(scan);
+          counts.add(running.size());
+        }
+        return done.get() == TURNS && running.remove(scan) && finished.add("long");
+      });
     }
     turns.execute(() -> finished.add("short"));
 

@@ -118,11 +118,10 @@ class CommitAnnouncerTest {
 
     assertThat(received).hasSize(2);
     assertThat(received)
-        .allSatisfy(
-            log -> {
-              assertThat(brought(log)).isNotEmpty();
-              assertThat(brought(log)).containsExactlyInAnyOrderElementsOf(parts(log));
-            });
+        .allSatisfy(log -> {
+          assertThat(brought(log)).isNotEmpty();
+          assertThat(brought(log)).containsExactlyInAnyOrderElementsOf(parts(log));
+        });
   }
 
   @Test

@@ -93,12 +93,11 @@ class ProvidedHeadsTest {
 
     replica
         .storeDatabase()
-        .remove(
-            removal -> {
-              CollectionVersion users = removal.transaction().catalog().requireByName("User");
-              removal.evict(users, evicted, marker);
-              return removal.cut(users, cut).orElseThrow().remove(List.of(oldSeq), null, false);
-            });
+        .remove(removal -> {
+          CollectionVersion users = removal.transaction().catalog().requireByName("User");
+          removal.evict(users, evicted, marker);
+          return removal.cut(users, cut).orElseThrow().remove(List.of(oldSeq), null, false);
+        });
     replica.update("User", cut, "{\"name\":\"z\"}");
     now = Duration.ofHours(7);
 

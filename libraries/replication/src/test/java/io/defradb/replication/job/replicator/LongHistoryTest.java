@@ -192,12 +192,11 @@ class LongHistoryTest {
   void givenStagesThatFail_whenTheHeadIsAcknowledged_thenNothingIsPending() {
     user(60);
     replicate();
-    target.staged.forEach(
-        stage ->
-            stage
-                .answer()
-                .completeExceptionally(
-                    new DefraException(ErrorCode.STREAM_RESET, "the peer cancelled the call")));
+    target.staged.forEach(stage ->
+        stage
+            .answer()
+            .completeExceptionally(
+                new DefraException(ErrorCode.STREAM_RESET, "the peer cancelled the call")));
     run();
     assertThat(status().lastSuccess()).isNull();
     target.pushed.get(0).answer().complete(null);

@@ -84,11 +84,10 @@ class ReplicatorProgressTest {
 
   private void push(@Nullable Throwable failure) {
     var target =
-        new ScriptedTarget(
-            log ->
-                failure == null
-                    ? ScriptedTarget.acknowledged()
-                    : CompletableFuture.failedFuture(failure));
+        new ScriptedTarget(log ->
+            failure == null
+                ? ScriptedTarget.acknowledged()
+                : CompletableFuture.failedFuture(failure));
     List<PushItem> items =
         new BatchReader(node.replica().database(), node.host().id(), PEER, target)
             .pending(List.of(docId.text()), Map.of());

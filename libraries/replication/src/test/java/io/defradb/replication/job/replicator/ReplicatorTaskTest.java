@@ -123,11 +123,9 @@ class ReplicatorTaskTest {
     Backlog.Size size =
         a.replica()
             .database()
-            .read(
-                it ->
-                    Backlog.stored(
-                            it, b.host().id(), FilterCompiler.UNSUPPORTED, new ExaminedLogs())
-                        .size());
+            .read(it ->
+                Backlog.stored(it, b.host().id(), FilterCompiler.UNSUPPORTED, new ExaminedLogs())
+                    .size());
     assertThat(size.oldest())
         .isEqualTo(log.get(log.size() - 3).time())
         .isBefore(log.get(log.size() - 2).time());

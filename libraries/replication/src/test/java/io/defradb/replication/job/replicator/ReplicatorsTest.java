@@ -223,10 +223,9 @@ class ReplicatorsTest {
 
   @Test
   void givenItself_whenSet_thenItIsRefused() {
-    assertThatThrownBy(
-            () ->
-                a.replicators()
-                    .set(MemoryHosts.addresses(a.host()), List.of(), List.of(), null, Map.of()))
+    assertThatThrownBy(() ->
+            a.replicators()
+                .set(MemoryHosts.addresses(a.host()), List.of(), List.of(), null, Map.of()))
         .hasMessageContaining("can't target ourselves");
   }
 

@@ -85,11 +85,10 @@ class RetryTaskTest {
     var older = new CompletableFuture<Void>();
     RetryTask run =
         run(
-            new ScriptedTarget(
-                log -> {
-                  pushed.add(log.cid());
-                  return pushed.size() == 1 ? older : ScriptedTarget.acknowledged();
-                }));
+            new ScriptedTarget(log -> {
+              pushed.add(log.cid());
+              return pushed.size() == 1 ? older : ScriptedTarget.acknowledged();
+            }));
     run.restart();
     assertThat(pushed).hasSize(1);
     a.replica().update("User", docId, "{\"name\":\"newer\"}");
@@ -112,11 +111,10 @@ class RetryTaskTest {
     String last = ledger.names.last();
     RetryTask run =
         run(
-            new ScriptedTarget(
-                log ->
-                    new DocId(last).equals(log.docId())
-                        ? ScriptedTarget.acknowledged()
-                        : ScriptedTarget.refused()));
+            new ScriptedTarget(log ->
+                new DocId(last).equals(log.docId())
+                    ? ScriptedTarget.acknowledged()
+                    : ScriptedTarget.refused()));
     run.restart();
     boolean isAcknowledged =
         hosts

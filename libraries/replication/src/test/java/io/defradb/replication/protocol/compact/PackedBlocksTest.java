@@ -96,9 +96,8 @@ class PackedBlocksTest {
     var group = BlockUnpacker.unpack(packet, bytesMax, BlockUnpacker::group);
     group
         .decoded()
-        .forEach(
-            (cid, commit) ->
-                assertThat(commit).isEqualTo(BlockCodec.decode(group.blocks().get(cid).toArray())));
+        .forEach((cid, commit) ->
+            assertThat(commit).isEqualTo(BlockCodec.decode(group.blocks().get(cid).toArray())));
     return List.copyOf(group.blocks().values());
   }
 

@@ -24,10 +24,9 @@ class BlockRequestTrackerTest {
   private final Cid second = cid("second");
   private final BlockRequestTracker tracker = new BlockRequestTracker(host.loop());
   private final BlockSource source =
-      tracker.watching(
-          (requester, cids, bytesMax) ->
-              CompletableFuture.completedFuture(
-                  cids.stream().map(cid -> Optional.<Bytes>empty()).toList()));
+      tracker.watching((requester, cids, bytesMax) ->
+          CompletableFuture.completedFuture(
+              cids.stream().map(cid -> Optional.<Bytes>empty()).toList()));
 
   private static Cid cid(String text) {
     return Cid.of(Cid.DAG_CBOR, text.getBytes(StandardCharsets.UTF_8));

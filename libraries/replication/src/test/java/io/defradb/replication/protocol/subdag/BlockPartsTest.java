@@ -42,13 +42,12 @@ class BlockPartsTest {
         stream ->
             stream
                 .readToEnd(100, Duration.ofSeconds(1))
-                .thenRun(
-                    () -> {
-                      stream.write(
-                          Bytes.wrap(
-                              ByteBuffer.allocate(Integer.BYTES + bytes).putInt(length).array()));
-                      stream.closeWrite();
-                    }));
+                .thenRun(() -> {
+                  stream.write(
+                      Bytes.wrap(
+                          ByteBuffer.allocate(Integer.BYTES + bytes).putInt(length).array()));
+                  stream.closeWrite();
+                }));
   }
 
   private void assertFails(String text) {

@@ -53,12 +53,10 @@ class LocalPeersTest {
     second.close();
     await()
         .atMost(PATIENCE)
-        .untilAsserted(
-            () ->
-                assertThat(first.status())
-                    .isEqualTo(
-                        new SyncStatus(
-                            SyncStatus.State.OFFLINE, 0, List.of(), List.of(), List.of())));
+        .untilAsserted(() ->
+            assertThat(first.status())
+                .isEqualTo(
+                    new SyncStatus(SyncStatus.State.OFFLINE, 0, List.of(), List.of(), List.of())));
   }
 
   @Test
