@@ -3,7 +3,8 @@ package io.defradb.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.netty.util.internal.PlatformDependent;
+import com.sun.jna.Native;
+import com.sun.jna.Pointer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,18 +42,17 @@ class NativeMemoryTest {
   @Test
   void givenFreedNativeMemory_whenTheProcessHasGrown_thenTheSystemGetsItBack() {
     assumeTrue(NativeMemory.residentBytes() > 0, "the system does not say what a process holds");
-    assumeTrue(PlatformDependent.hasUnsafe(), "there is no native memory to allocate");
     var memory = new NativeMemory();
     memory.run();
     List<Long> blocks = new ArrayList<>();
     for (int i = 0; i < BLOCKS; i++) {
-      long block = PlatformDependent.allocateMemory(BLOCK_BYTES);
-      PlatformDependent.setMemory(block, BLOCK_BYTES, (byte) 1);
+      long block = Native.malloc(BLOCK_BYTES);
+      new Pointer(block).setMemory(0, BLOCK_BYTES, (byte) 1);
       blocks.add(block);
     }
     for (int i = 0; i < BLOCKS; i++) {
       if (i % 100 != 99) {
-        PlatformDependent.freeMemory(blocks.get(i));
+        Native.free(blocks.get(i));
       }
     }
     long before = NativeMemory.residentBytes();
@@ -61,7 +61,7 @@ class NativeMemoryTest {
 
     assertThat(before - NativeMemory.residentBytes()).isGreaterThan(BLOCKS / 2L * BLOCK_BYTES);
     for (int i = 99; i < BLOCKS; i += 100) {
-      PlatformDependent.freeMemory(blocks.get(i));
+      Native.free(blocks.get(i));
     }
   }
 }
