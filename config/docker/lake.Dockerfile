@@ -1,5 +1,5 @@
 # The writer of the lake, and SQL over it. Build: docker compose build lake
-FROM eclipse-temurin:17.0.17_10-jre AS base
+FROM eclipse-temurin:25.0.3_9-jre AS base
 
 # The container's user can read the files, whatever the umask of the clone.
 FROM base AS files
@@ -11,5 +11,5 @@ FROM base
 RUN useradd --create-home lake && mkdir /lake && chown lake:lake /lake
 COPY --from=files /files/ /opt/
 USER lake
-ENTRYPOINT ["java", "-Xmx256m", "-cp", "/opt/lake/lake-example.jar:/opt/lake/lib/*", "io.defradb.lake.LakeCommand"]
+ENTRYPOINT ["java", "-Xmx256m", "--enable-native-access=ALL-UNNAMED", "-cp", "/opt/lake/lake-example.jar:/opt/lake/lib/*", "io.defradb.lake.LakeCommand"]
 CMD ["write", "--brokers", "kafka:9093", "--dir", "/lake"]
