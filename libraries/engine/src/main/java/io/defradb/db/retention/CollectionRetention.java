@@ -94,7 +94,7 @@ final class CollectionRetention {
       // A writer must not fill the last tenth while the rules take their time.
       limitWrites(collection, sizes.get(collection), round, hasRoom);
       if (promising.begins(
-          sizes.get(collection), policy.maxBytes(), context.database().lastSeq())) {
+          sizes.get(collection), policy.maxBytes(), context.database().lastSeq(), round)) {
         passes.remove(Rule.PROMISE);
       }
       for (Rule rule : Rule.values()) {
@@ -185,6 +185,9 @@ final class CollectionRetention {
     pass.end(selection, done, round);
     if (rule == Rule.PROMISE) {
       promising.advance(pass.position(), done != null && done.isBlocked, round);
+      if (done != null && !done.isBlocked && !done.reason.isEmpty()) {
+        promising.noteIncomplete(round);
+      }
     }
     return pass.isDue(round);
   }

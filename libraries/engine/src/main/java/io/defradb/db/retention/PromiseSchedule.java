@@ -10,6 +10,12 @@ final class PromiseSchedule {
 
   private static final int PAUSE_ROUNDS_MAX = 60 * Retention.ROUNDS_PER_SECOND;
 
+  /** An incomplete pass is repeated after 10 seconds, and then after twice the last pause. */
+  private static final int REPEAT_ROUNDS = 10 * Retention.ROUNDS_PER_SECOND;
+
+  /** A keeper may never get some documents, for example those outside a filter. */
+  private static final int REPEATS_MAX = 6;
+
   /** The size at the start of the last pass, less the bytes that were freed since. */
   private long coveredBytes;
 
@@ -18,14 +24,19 @@ final class PromiseSchedule {
 
   private long nextRound;
   private int pauseRounds;
+  private int repeats;
+  private long repeatRound = Long.MAX_VALUE;
 
   /** Returns whether a new pass begins. */
-  boolean begins(long size, long maxBytes, long lastSeq) {
+  boolean begins(long size, long maxBytes, long lastSeq, long round) {
     coveredBytes = Math.min(coveredBytes, size);
-    if (size - coveredBytes < maxBytes * SHARE) {
+    boolean isNew = goalSeq == 0;
+    boolean hasGrown = size - coveredBytes >= maxBytes * SHARE;
+    if (!hasGrown && !(isNew && round >= repeatRound)) {
       return false;
     }
-    boolean isNew = goalSeq == 0;
+    repeats = hasGrown ? 0 : repeats + 1;
+    repeatRound = isNew ? Long.MAX_VALUE : repeatRound;
     coveredBytes = size;
     goalSeq = lastSeq;
     return isNew;
@@ -37,6 +48,12 @@ final class PromiseSchedule {
 
   void noteFreed(long bytes) {
     coveredBytes = Math.max(0, coveredBytes - bytes);
+  }
+
+  /** Records that the pass has left out documents, which a keeper may still get from another. */
+  void noteIncomplete(long round) {
+    repeatRound =
+        repeats < REPEATS_MAX ? round + ((long) REPEAT_ROUNDS << repeats) : Long.MAX_VALUE;
   }
 
   /** Records how far a step has come. */

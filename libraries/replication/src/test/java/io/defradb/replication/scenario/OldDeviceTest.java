@@ -4,8 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.acp.Principal;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
+import io.defradb.db.policy.RetentionPolicy;
+import io.defradb.libp2p.transport.memory.MemoryNetwork;
 import io.defradb.replication.testing.RetentionNodes;
+import io.defradb.replication.testing.SimulatedNode;
+import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,6 +60,24 @@ class OldDeviceTest extends RetentionNodes {
     write(1_000);
 
     assertThat(readings(edge)).hasSize(written);
+  }
+
+  @Test
+  void givenAKeeperThatGetsTheReadingsLate_whenNothingMoreIsWritten_thenTheirRoomReturns() {
+    SimulatedNode second = node("second", true);
+    List<String> keepers =
+        List.of(hub.id().toString(), MemoryNetwork.address("second") + "/p2p/" + second.id());
+    edge.retention()
+        .set(READING, new RetentionPolicy(null, "", 1_000_000, 0, null, keepers, 0, "", Set.of()));
+    write(100);
+    run(20);
+    assertThat(room()).isLessThan(75);
+
+    push(hub, second);
+    run(120);
+
+    assertThat(readings(second)).hasSize(written);
+    assertThat(room()).isGreaterThan(85);
   }
 
   private int room() {
