@@ -53,7 +53,7 @@ final class CollectionRetention {
    */
   private final Map<DocId, Proposal> proposals = new LruMap<>(PROPOSALS_MAX);
 
-  private final PromiseSchedule promising = new PromiseSchedule();
+  private final PromiseSchedule promising;
   private volatile long probeRound;
   private volatile boolean isKeeperForgetting;
   private String reason = "";
@@ -75,6 +75,7 @@ final class CollectionRetention {
     this.context = context;
     this.policy = policy;
     this.wake = wake;
+    this.promising = new PromiseSchedule(() -> context.peers().countConnected(policy));
   }
 
   /** Takes a step of each rule, and returns whether more can be done at once. */
@@ -236,7 +237,7 @@ final class CollectionRetention {
         context.database().remove(removal -> new Execution(context, removal, selection).run());
     sizes.add(selection.collection, -done.freedBytes);
     if (selection.rule == Rule.SIZE) {
-      reason = done.reason;
+      reason = context.peers().withNames(done.reason);
     }
     if (!done.evicted.isEmpty()) {
       if (selection.rule == Rule.DROP) {

@@ -67,6 +67,9 @@ final class Preview {
       if (!records.awaitedKeeper().isEmpty()) {
         problems.add(records.awaitedKeeper());
       }
+      RetentionPeers peers = context.peers();
+      Map<String, Amount> named = new TreeMap<>();
+      waiting.forEach((cause, amount) -> named.merge(peers.withNames(cause), amount, Amount::plus));
       return new RetentionStatus(
           collection.name(),
           policy,
@@ -75,7 +78,7 @@ final class Preview {
           records.get(Figure.CUT_COMMITS),
           records.get(Figure.DROPPED_DOCUMENTS),
           ready,
-          waiting,
+          named,
           isComplete,
           problems);
     }
@@ -120,7 +123,8 @@ final class Preview {
             .join();
     responses.forEach((keeper, response) -> {
       if (!response.blockingReason().isEmpty()) {
-        problems.add("the keeper " + keeper + ": " + response.blockingReason());
+        problems.add(
+            context.peers().withNames("the keeper " + keeper + ": " + response.blockingReason()));
       }
     });
   }

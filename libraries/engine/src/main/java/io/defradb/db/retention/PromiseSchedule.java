@@ -1,5 +1,7 @@
 package io.defradb.db.retention;
 
+import java.util.function.IntSupplier;
+
 /**
  * Says when a node asks its keepers for promises. It asks rarely, because each request costs a
  * keeper a sync of its disk, and a hub has many devices. Not thread-safe.
@@ -16,6 +18,8 @@ final class PromiseSchedule {
   /** A keeper may never get some documents, for example those outside a filter. */
   private static final int REPEATS_MAX = 6;
 
+  private final IntSupplier countConnected;
+
   /** The size at the start of the last pass, less the bytes that were freed since. */
   private long coveredBytes;
 
@@ -24,8 +28,17 @@ final class PromiseSchedule {
 
   private long nextRound;
   private int pauseRounds;
+
+  /** The number of keepers that were connected when the pause began. */
+  private int connectedKeepers;
+
   private int repeats;
   private long repeatRound = Long.MAX_VALUE;
+
+  /** {@code countConnected} returns the number of connected keepers. */
+  PromiseSchedule(IntSupplier countConnected) {
+    this.countConnected = countConnected;
+  }
 
   /** Returns whether a new pass begins. */
   boolean begins(long size, long maxBytes, long lastSeq, long round) {
@@ -42,7 +55,12 @@ final class PromiseSchedule {
     return isNew;
   }
 
+  /** A pause ends when a keeper connects, because a device may be connected only briefly. */
   boolean isDue(long round) {
+    if (goalSeq > 0 && round < nextRound && countConnected.getAsInt() > connectedKeepers) {
+      pauseRounds = 0;
+      nextRound = round;
+    }
     return goalSeq > 0 && round >= nextRound;
   }
 
@@ -61,5 +79,6 @@ final class PromiseSchedule {
     goalSeq = seq >= goalSeq ? 0 : goalSeq;
     pauseRounds = isBlocked ? Math.min(2 * pauseRounds + 1, PAUSE_ROUNDS_MAX) : 0;
     nextRound = round + pauseRounds;
+    connectedKeepers = countConnected.getAsInt();
   }
 }

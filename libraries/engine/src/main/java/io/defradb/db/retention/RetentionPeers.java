@@ -48,9 +48,19 @@ public interface RetentionPeers {
             Confirmation.refusal("replication is not running on this node")));
   }
 
+  /** Returns the number of a policy's keepers that are connected. */
+  default int countConnected(RetentionPolicy policy) {
+    return 0;
+  }
+
   /** Returns whether as many keepers are connected as a policy needs. */
   default boolean hasQuorum(RetentionPolicy policy) {
-    return false;
+    return countConnected(policy) >= policy.quorum();
+  }
+
+  /** Replaces the addresses and peer IDs in a message with names, as far as the peers have any. */
+  default String withNames(String message) {
+    return message;
   }
 
   /**

@@ -97,7 +97,7 @@ record Truncation(RetentionContext context, CollectionVersion collection) {
                 if (hold.docIds().contains(docId.text())
                     || transaction.commits().tip(collection, docId).orElseThrow().seq()
                         > hold.afterSeq()) {
-                  throw needsForce(hold.reason());
+                  throw needsForce(context.peers().withNames(hold.reason()));
                 }
               }
               return true;

@@ -11,6 +11,7 @@ import io.defradb.fleet.hub.HistoryRecorder;
 import io.defradb.fleet.hub.RegisteredDevice;
 import io.defradb.fleet.hub.Registry;
 import io.defradb.fleet.rights.Pairs.Pair;
+import io.defradb.fleet.signed.Charter;
 import io.defradb.fleet.signed.Member;
 import io.defradb.fleet.state.FleetRecords;
 import io.defradb.fleet.state.FleetState;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
 import java.util.stream.Collectors;
 
 /**
@@ -122,6 +124,18 @@ public final class FleetSharing implements Sharing, FlowSettings, Members {
   @Override
   public boolean isHub(PeerId node) {
     return records.state().filter(state -> state.isHub(node)).isPresent();
+  }
+
+  @Override
+  public String withHubNames(String message) {
+    String named = message;
+    for (Charter.CharterHub hub :
+        records.state().map(state -> state.charter().hubs()).orElse(List.of())) {
+      if (named.contains(hub.peer().toString())) {
+        named = named.replaceAll("(/\\S*)?" + hub.peer(), Matcher.quoteReplacement(hub.name()));
+      }
+    }
+    return named;
   }
 
   /** The last orders of a dead hub may have reached only its devices. */

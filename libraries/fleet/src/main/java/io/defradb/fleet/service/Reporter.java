@@ -31,7 +31,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.regex.Matcher;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +57,9 @@ final class Reporter {
 
   /** The time in which a link to a hub follows a new connection. */
   private static final Duration LINK_TIME = Duration.ofSeconds(10);
+
+  /** A change of the room by this many points is news, because an alert reads the last report. */
+  private static final int ROOM_STEP_PERCENT = 5;
 
   private static final String REPAIR =
       "; to restore it, restart this member, or apply the file at it if it is a hub. After a drop, also run `defradb fleet check --repair`";
@@ -121,7 +123,7 @@ final class Reporter {
     for (RetentionSummary summary : links.retention().summaries()) {
       room = Math.min(room, summary.roomPercent());
       if (!summary.fullCause().isEmpty()) {
-        problems.add(summary.collection() + ": " + withHubNames(state, summary.fullCause()));
+        problems.add(summary.collection() + ": " + summary.fullCause());
       }
       if (!summary.awaitedKeeper().isEmpty()) {
         waiting.add(summary.collection() + ": " + summary.awaitedKeeper());
@@ -253,15 +255,6 @@ final class Reporter {
         .orElse(peer.toString());
   }
 
-  /** Replaces the addresses and peer IDs of hubs in a text with their names. */
-  private static String withHubNames(FleetState state, String text) {
-    String named = text;
-    for (Charter.CharterHub hub : state.charter().hubs()) {
-      named = named.replaceAll("\\S*" + hub.peer(), Matcher.quoteReplacement(hub.name()));
-    }
-    return named;
-  }
-
   /** Replaces the peer ID of a problem's hub with its name. */
   static SyncProblem withHubName(FleetState state, SyncProblem problem) {
     String name =
@@ -374,6 +367,8 @@ final class Reporter {
   }
 
   private boolean isDue(MemberReport last, MemberReport next, Duration since) {
+    MemberAccount before = Objects.requireNonNull(last.account());
+    MemberAccount now = Objects.requireNonNull(next.account());
     boolean hasNews =
         last.description() != next.description()
             || !last.descriptionError().equals(next.descriptionError())
@@ -381,9 +376,8 @@ final class Reporter {
             || last.rejectedCommits() != next.rejectedCommits()
             || isStalled(last) != isStalled(next)
             || (!last.hasDelivered() && next.hasDelivered())
+            || Math.abs(before.roomPercent() - now.roomPercent()) >= ROOM_STEP_PERCENT
             || !outline(last).equals(outline(next));
-    MemberAccount before = Objects.requireNonNull(last.account());
-    MemberAccount now = Objects.requireNonNull(next.account());
     boolean isBusy =
         next.backlog() > 0
             || MemberAccount.isOverdue(now.behind())

@@ -38,6 +38,11 @@ public interface Members {
     return false;
   }
 
+  /** Replaces the addresses and peer IDs of hubs in a message with their names. */
+  default String withHubNames(String message) {
+    return message;
+  }
+
   /** Returns whether this node obeys the erasures that a node has ordered or passed on. */
   default boolean ordersErasures(PeerId node) {
     return isHub(node);

@@ -87,13 +87,17 @@ public record NetworkRetention(
   }
 
   @Override
-  public boolean hasQuorum(RetentionPolicy policy) {
+  public int countConnected(RetentionPolicy policy) {
     try {
-      return policy.keepers().stream().filter(new KeeperClient(host)::isConnected).count()
-          >= policy.quorum();
+      return (int) policy.keepers().stream().filter(new KeeperClient(host)::isConnected).count();
     } catch (DefraException malformed) { // the status reports it
-      return false;
+      return 0;
     }
+  }
+
+  @Override
+  public String withNames(String message) {
+    return members.get().withHubNames(message);
   }
 
   @Override
