@@ -43,7 +43,7 @@ public final class ProblemLog {
     if (admit(new Group(peer, problem.cause(), problem.collection(), problem.field()), problem)) {
       LOG.atWarn()
           .addKeyValue("Peer", peer)
-          .addKeyValue("Notice", problem.cause().label())
+          .addKeyValue("Cause", problem.cause().label())
           .addKeyValue("Error", problem.text())
           .log(message);
     }
