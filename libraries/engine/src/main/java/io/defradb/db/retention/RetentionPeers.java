@@ -93,10 +93,11 @@ public interface RetentionPeers {
   }
 
   /**
-   * Returns whether this node compares the whole collection with its peers, to fetch what it lacks.
+   * Returns whether this node may compare the whole collection with its peers, to fetch what it
+   * lacks.
    */
   default boolean subscribes(Transaction transaction, CollectionVersion collection) {
-    return false;
+    return RecordKind.SUBSCRIBED_COLLECTION.exists(transaction.local());
   }
 
   /** Deletes what replication has stored about documents that are removed. */

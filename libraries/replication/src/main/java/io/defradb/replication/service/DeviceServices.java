@@ -81,7 +81,7 @@ public final class DeviceServices implements AutoCloseable {
   public void start(List<Multiaddr> addresses, boolean hasDiscovery) {
     tcp.host().bind(addresses);
     links.receiving.start();
-    links.startRecovery();
+    links.start();
     links.context.maintain(
         "Refreshing addresses", () -> tcp.host().loop().execute(tcp.host()::refreshAddresses));
     if (hasDiscovery && tcp.host().listensBeyondLoopback()) {

@@ -73,9 +73,12 @@ public final class LinkServices {
     context.database().useDeliveryProgress(accounting);
   }
 
-  /** Starts the periodic search for commits that have not arrived, or were lost. */
-  void startRecovery() {
-    pushing.audit.request();
+  /**
+   * Starts the requests to keepers, and the periodic search for commits that have not arrived, or
+   * were lost. Call it once the host listens.
+   */
+  void start() {
+    pushing.connectRetention();
     context.maintain("Retrying pending commits", receiving.receiver::retryPendingCommits);
     context.maintain("Looking for lost commits", pushing.recovery::poll);
     context.maintain("Looking for truncated histories", pushing.truncated::poll);

@@ -96,7 +96,7 @@ public final class PeerServices implements AutoCloseable {
     var topicPeers = new TopicPeers(receiving.subscriptions::topicNames, providers, host);
     var pending =
         new PendingCommitSearch(database, receiving.merges, providers, host, context.clock());
-    links.startRecovery();
+    links.start();
     context.maintain("Loading the peer certificate", network::refreshCertificate);
     context.maintain("Updating subscriptions", receiving.subscriptions::updateDocuments);
     context.maintain("Fetching subscribed documents", polling::fetchNext);

@@ -55,6 +55,7 @@ final class PushingServices implements AutoCloseable {
   final ErasureExchange erasure;
   final KeeperAudit audit;
   private final Retention retention;
+  private final NetworkRetention keepers;
 
   PushingServices(PeerContext context, TransportServices transport, ReceivingServices receiving) {
     Host host = context.host();
@@ -170,7 +171,7 @@ final class PushingServices implements AutoCloseable {
             context.scheduler(),
             context.clock());
     host.listen(audit);
-    retention.connect(
+    keepers =
         new NetworkRetention(
             host,
             database,
@@ -179,7 +180,7 @@ final class PushingServices implements AutoCloseable {
             new AbsentReaders(host, transport.views),
             () -> transport.views.rules().members(),
             recovery::isRecovering,
-            truncated::hold));
+            truncated::hold);
     erasure.start();
     var keeper =
         new KeeperServer(
@@ -188,6 +189,12 @@ final class PushingServices implements AutoCloseable {
             audit::noteRemoval);
     List.of(clones, new PullServer(changes), keeper, erasure.server())
         .forEach(transport.protocols::serve);
+  }
+
+  /** Lets retention dial its keepers. A fleet must check the host's connections by now. */
+  void connectRetention() {
+    retention.connect(keepers);
+    audit.request();
   }
 
   /**
