@@ -124,6 +124,11 @@ final class KeyReader {
               MongoChanges.unquoted(RecordFields.of(key)),
               name -> names.isEmpty() || names.contains(name));
     }
+    if (fields != null && isOfNode(record) && !names.stream().allMatch(fields::has)) {
+      throw new UnmappableRecordException(
+          "the record's key is a DocID, and lacks the primary.key.fields: take them from its value with"
+              + " primary.key.mode=record_value");
+    }
     if (fields != null) {
       return pick(fields, names.isEmpty() ? List.copyOf(fields.entries().keySet()) : names);
     }

@@ -49,6 +49,17 @@ class SinkUpdatesTest extends SharedNode {
   }
 
   @Test
+  void givenADocIdAsTheKey_whenTheKeyFieldsAreInTheValue_thenTheErrorNamesTheSetting() {
+    declare("sku: String");
+    add("{'docID':'bae-1'}", "{'sku':'A-1'}");
+
+    assertThat(run("primary.key.fields=sku"))
+        .singleElement()
+        .asString()
+        .contains("primary.key.mode=record_value");
+  }
+
+  @Test
   void givenALinkOfAnotherNode_whenItIsCopied_thenTheTaskWarns() {
     declare("docID: String boss_id: String");
     add("{'docID':'bae-1'}", "{'boss_id':'bae-2'}");
