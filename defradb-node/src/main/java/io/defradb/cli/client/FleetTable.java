@@ -110,7 +110,7 @@ final class FleetTable {
             member.path("state").asText(),
             contact.isTextual()
                 ? age(Duration.between(Instant.parse(contact.asText()), now).toSeconds())
-                : "never",
+                : report.isObject() ? "" : "never", // a device does not record its own last contact
             member.path("hub").asText(),
             shortened(report.path("version").asText(), VERSION_LENGTH_MAX),
             report.path("description").asText(),

@@ -277,6 +277,18 @@ class FleetCommandsTest {
   }
 
   @Test
+  void givenADeviceWithoutAHub_whenItShowsItself_thenItsLastContactIsUnknown() {
+    responses.put(
+        "status",
+        """
+        {"name":"farm","self":"pump","time":"2026-01-01T00:00:00Z",
+         "members":[{"name":"pump","role":"device","state":"silent","report":{"backlog":4}}]}
+        """);
+
+    assertThat(run("status").out().replaceAll(" +", " ")).contains("pump device silent - ");
+  }
+
+  @Test
   void givenReportsWithControlCharacters_whenShown_thenEachMemberHasOneHarmlessRow() {
     assertThat(run("status").out().replaceAll(" +", " ").lines())
         .containsExactly(

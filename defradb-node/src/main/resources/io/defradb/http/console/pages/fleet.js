@@ -19,7 +19,7 @@ const COLUMNS = [
   { head: 'state', value: (member) => STATES.indexOf(member.state), cell: (value, member) => element('span', { class: `state ${member.state}` }, member.state) },
   { head: 'role', value: (member) => member.role },
   { head: 'labels', value: labels },
-  { head: 'last contact', value: silence, cell: (seconds) => (seconds === Infinity ? 'never' : seconds < 2 ? 'now' : `${age(seconds)} ago`) },
+  { head: 'last contact', value: silence, cell: (seconds, member) => (seconds === Infinity ? (member.report ? '' : 'never') : seconds < 2 ? 'now' : `${age(seconds)} ago`) },
   { head: 'hub', value: (member) => member.hub },
   { head: 'version', value: (member) => member.report?.version },
   { head: 'description', isNumber: true, value: (member) => member.report?.description, cell: description },
