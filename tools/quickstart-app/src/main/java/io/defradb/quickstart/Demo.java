@@ -50,9 +50,10 @@ record Demo(
         Try:
           bin/defradb client --url %s query '{ Airport(filter: {state: {_eq: "AK"}}, limit: 3) { iata name city } }'
           bin/defradb client --url %s query 'mutation { update_Airport(filter: {iata: {_eq: "SFO"}}, input: {name: "Bay Airport"}) { _docID } }'
-          curl %s/api/v0/changes?limit=2
+          curl -s '%s/api/v0/changes?limit=2' | jq '.results[:2]'
           curl %s/connectors/airports-source/status
           Kafka: %s, topics airports (in) and defradb.Airport (out)
+        To add a type of your own, read docs/guide/kafka.md. The next start removes all data, unless you give --resume.
         Every further change of an airport is shown below. Ctrl-C stops everything.\
         """,
         settings.exit().address(),
