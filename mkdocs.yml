@@ -10,6 +10,11 @@ theme:
   font: false
   features: [navigation.tabs, navigation.sections, navigation.footer, search.highlight, content.code.copy]
 
+plugins:
+  # Punctuation ends a word, so that a search for quickstart finds ./quickstart.
+  - search:
+      separator: '[\s\-,:;!?=\[\]()"`/]+|\.(?!\d)|&[lg]t;'
+
 markdown_extensions:
   - pymdownx.highlight
   - pymdownx.superfences

@@ -15,6 +15,9 @@ INDEX = "README.md"
 OUTSIDE_PAGES = ("*.md", "libraries/*/README.md", "config/schema/README.md")
 OUTSIDE = "repository/"
 
+# The search ranks the guide first, and the pages for contributors last.
+SEARCH_BOOSTS = {"guide/": 3, "formats/": 0.02, "decisions/": 0.02, "contributing.md": 0.02}
+
 LINK = re.compile(r"\[([^\]]+)\]\((?!\w+:)([^)#\s]+)(#[^)]*)?\)")
 LIST_MARKER = re.compile(r"(-|\d+\.) ")
 
@@ -68,6 +71,12 @@ def on_page_markdown(markdown, page, config, files):
 
     markdown = FENCE_OPTIONS.sub(r"\1", markdown)
     return "\n".join(indent_lists(LINK.sub(rewrite, markdown).splitlines()))
+
+
+def on_page_content(html, page, config, files):
+    for prefix, boost in SEARCH_BOOSTS.items():
+        if page.file.src_uri.startswith(prefix):
+            page.meta["search"] = {"boost": boost}
 
 
 def indent_lists(lines):
