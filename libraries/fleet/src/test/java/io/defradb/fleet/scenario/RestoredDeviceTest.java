@@ -143,19 +143,21 @@ class RestoredDeviceTest {
     assertThat(areAll.test(entry -> entry.op() != LogEntry.Op.CREATE)).isFalse();
   }
 
-  @Test
+  @ParameterizedTest
+  @CsvSource({"'', false", "@key, true"})
   @Tag("long")
-  void givenExpiredMarkers_whenAHubHasCaughtUpFromTheOtherHub_thenNoDocumentReturns() {
+  void givenExpiredMarkers_whenAHubHasCaughtUpFromTheOtherHub_thenNoDocumentReturns(
+      String key, boolean isWriteOnce) {
     var fleet =
         new SimulatedFleet(
             1,
             """
             name: plants
             hubs: [{name: hub-a}, {name: hub-b}]
-            schema: "type Pump { name: String state: String }"
+            schema: "type Pump { name: String %s state: String }"
             flows: [{collection: Pump, direction: up}]
-            retention: [{collection: Pump, evictAfter: 1s, maxSize: 1MB}]
-            """,
+            retention: [{collection: Pump, evictAfter: 1s, maxSize: 1MB, writeOnce: %s}]
+            """.formatted(key, isWriteOnce),
             true);
     SimulatedMember second = fleet.joinHub("hub-b");
     SimulatedMember device = fleet.join("pump", "", Map.of());
@@ -168,6 +170,7 @@ class RestoredDeviceTest {
       }
       fleet.await("they are evicted", () -> states(device).isEmpty());
     }
+    long before = device.replica().database().read(it -> it.log().newestSeq());
     device.kill();
     fleet.hub.kill();
     fleet.hub.disk().restore(copy);
@@ -180,6 +183,8 @@ class RestoredDeviceTest {
     fleet.run(Duration.ofMinutes(2));
 
     assertThat(states(device)).isEmpty();
+    long after = device.replica().database().read(it -> it.log().newestSeq());
+    assertThat(after).as("the end of the device's log").isEqualTo(before);
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.defradb.db.retention.policy;
 
 import io.defradb.db.Transaction;
+import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.retention.marker.DocumentMarkers;
 import io.defradb.db.retention.policy.RetentionRecords.Figure;
 import io.defradb.document.DocId;
@@ -111,6 +112,12 @@ public final class Forgotten {
   /** Returns whether markers of keys have expired, so that a key may be created a second time. */
   public boolean hasExpiredKeys() {
     return collection.identity().hasKey() && records.hasLastingExpired();
+  }
+
+  /** Returns whether the policy promises that no evicted document or key is written again. */
+  public boolean isWriteOnce() {
+    RetentionPolicy policy = records.policy();
+    return policy != null && policy.options().contains(RetentionPolicy.Option.WRITE_ONCE);
   }
 
   /** Returns the epoch second up to which the lasting markers have expired; 0 if none has. */

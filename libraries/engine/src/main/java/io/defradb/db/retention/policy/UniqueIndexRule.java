@@ -23,9 +23,8 @@ public final class UniqueIndexRule {
 
   /** Throws UNSUPPORTED if documents are evicted, unless their keys are never written again. */
   public static void requireForKey(Transaction transaction, CollectionVersion collection) {
-    RetentionPolicy policy = new RetentionRecords(transaction, collection).policy();
-    if ((policy == null || !policy.options().contains(RetentionPolicy.Option.WRITE_ONCE))
-        && new Forgotten(transaction, collection).lacksEvicted()) {
+    var forgotten = new Forgotten(transaction, collection);
+    if (!forgotten.isWriteOnce() && forgotten.lacksEvicted()) {
       throw new DefraException(
           ErrorCode.UNSUPPORTED,
           "a new @key cannot see evicted documents, so a write of their keys would create them again. Remove the retention policy and bring them back with `p2p document sync --filter`, or choose write-once if none is written again",

@@ -161,12 +161,9 @@ final class OwnDocuments {
     if (Copy.unmarkedUntil(transaction, collection).isEmpty()) {
       return null;
     }
-    var records = new RetentionRecords(transaction, collection);
-    RetentionPolicy policy = records.policy();
-    boolean expireAlike =
-        policy != null && policy.options().contains(RetentionPolicy.Option.WRITE_ONCE);
-    boolean hasLastingExpired = records.hasLastingExpired();
     var forgotten = new Forgotten(transaction, collection);
+    boolean expireAlike = forgotten.isWriteOnce();
+    boolean hasLastingExpired = new RetentionRecords(transaction, collection).hasLastingExpired();
     long lastingUntil = forgotten.untilLasting();
     boolean isLastingLater = lastingUntil >= forgotten.until(Forgotten.Cause.EXPIRY);
     Eviction oldest = null;

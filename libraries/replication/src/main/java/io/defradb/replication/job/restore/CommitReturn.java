@@ -69,7 +69,8 @@ public record CommitReturn(
   /**
    * Returns the commits of a page without the relayed documents that this node may have evicted. A
    * hub that has caught up from another hub lists them as new, so their age does not show that. The
-   * documents of keys stay, because later writes must follow their heads. Reads the store.
+   * documents of keys that may be written again stay, because those writes must follow their heads.
+   * Reads the store.
    */
   List<SentCommit> wanted(SentPage page) {
     try (Transaction transaction = database.begin(true)) {
@@ -85,7 +86,7 @@ public record CommitReturn(
         && transaction
             .catalog()
             .activeById(commit.collectionId())
-            .filter(it -> !it.identity().hasKey())
+            .filter(it -> !it.identity().hasKey() || new Forgotten(transaction, it).isWriteOnce())
             .filter(it -> new Forgotten(transaction, it).has(Forgotten.Cause.EXPIRY))
             .filter(it -> transaction.commits().tip(it, docId).isEmpty())
             .isPresent();
