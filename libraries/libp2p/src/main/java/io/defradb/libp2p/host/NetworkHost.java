@@ -78,7 +78,7 @@ public final class NetworkHost implements Host {
     this.loop = loop;
     this.upgrader = new Upgrader(id, securities, muxer, settings.handshakeLimit());
     this.dialer = new Dialer(transports, upgrader);
-    this.outbound = new OutboundConnections(loop, settings, peers, dialer, this::admit);
+    this.outbound = new OutboundConnections(loop, settings, peers, own, dialer, this::admit);
     this.muxer = muxer;
     this.settings = settings;
     this.inbound = new InboundConnectionLimiter(settings);

@@ -31,6 +31,7 @@ final class OutboundConnections {
   private final EventLoop loop;
   private final HostSettings settings;
   private final PeerStore peers;
+  private final OwnAddresses own;
   private final Dialer dialer;
   private final BiFunction<SecuredConnection, Boolean, CompletionStage<HostConnection>> admit;
   private final DialBackoff backoff = new DialBackoff();
@@ -51,11 +52,13 @@ final class OutboundConnections {
       EventLoop loop,
       HostSettings settings,
       PeerStore peers,
+      OwnAddresses own,
       Dialer dialer,
       BiFunction<SecuredConnection, Boolean, CompletionStage<HostConnection>> admit) {
     this.loop = loop;
     this.settings = settings;
     this.peers = peers;
+    this.own = own;
     this.dialer = dialer;
     this.admit = admit;
   }
@@ -133,6 +136,11 @@ final class OutboundConnections {
   private CompletionStage<HostConnection> dialAddress(
       @Nullable PeerId peer, Multiaddr address, Duration limit) {
     boolean isFar = address.reach() == AddressReach.PUBLIC && !address.isRelayed();
+    // Peers on other machines announce equal loopback and private addresses.
+    if (peer != null && !isFar && own.listening().contains(address)) {
+      return CompletableFuture.failedFuture(
+          new DefraException(ErrorCode.PEER_UNREACHABLE, "this node has the same address"));
+    }
     Dialer.Way way =
         isFar && !backoff.hasFailed(address) ? Dialer.Way.LISTEN_PORT : Dialer.Way.NEW_PORT;
     return dialer

@@ -245,6 +245,14 @@ class NetworkHostTest {
   }
 
   @Test
+  void givenAnAddressThatThisHostHasToo_whenThePeerIsUnreachable_thenNoOtherPeerIsBlamed() {
+    var addresses = List.of(MemoryNetwork.address("one"), MemoryNetwork.address("nobody"));
+    assertThatThrownBy(() -> hosts.await(one.connect(new PeerAddresses(two.id(), addresses))))
+        .hasMessageContaining("connection refused")
+        .hasMessageNotContaining("peer id mismatch");
+  }
+
+  @Test
   void givenACutConnection_whenStreamsAreOpen_thenBothSidesSeeThemFail() {
     var taken = new Received();
     two.handle(List.of(ECHO), stream -> stream.read(taken));
