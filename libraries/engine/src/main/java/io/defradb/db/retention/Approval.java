@@ -235,7 +235,10 @@ final class Approval {
 
   private Outcome decide(int index, Map<String, Confirmation> responses) {
     if (expiry.explains(policy)) {
-      return new Confirmed(true, false);
+      return context
+          .expiryPause(policy, expiry)
+          .<Outcome>map(cause -> new Waiting(cause, true))
+          .orElse(new Confirmed(true, false));
     }
     Candidate candidate = asked.get(index);
     long expiredUntil = expiry.until(context.clock().instant().getEpochSecond());

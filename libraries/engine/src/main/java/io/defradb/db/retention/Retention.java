@@ -93,6 +93,7 @@ public final class Retention {
             store,
             feed,
             clock,
+            new ClockWatch(clock),
             filters,
             orders,
             new AtomicReference<>(RetentionPeers.NONE),
@@ -318,6 +319,19 @@ public final class Retention {
     }
   }
 
+  /** Returns why documents do not expire as their policies say, by the names of collections. */
+  public Map<String, String> expiryPauses() {
+    Map<String, String> pauses = new TreeMap<>();
+    try (Transaction transaction = context.database().begin(true)) {
+      readPolicies(transaction)
+          .forEach((collection, policy) ->
+              context
+                  .expiryPause(policy, new RetentionRecords(transaction, collection).hubExpiry())
+                  .ifPresent(cause -> pauses.put(collection.name(), cause)));
+    }
+    return pauses;
+  }
+
   /** Measures all collections. Reads the whole store. */
   public StorageReport storage() {
     try (Transaction transaction = context.database().begin(true);
@@ -351,6 +365,7 @@ public final class Retention {
 
   /** Advances the time by which pauses are measured, and requests a step if there is a policy. */
   public void round() {
+    context.clockWatch().read();
     long round = rounds.incrementAndGet();
     long seq = context.database().lastSeq();
     if (seq != seenSeq) {

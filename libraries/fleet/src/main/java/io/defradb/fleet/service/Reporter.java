@@ -129,6 +129,7 @@ final class Reporter {
         waiting.add(summary.collection() + ": " + summary.awaitedKeeper());
       }
     }
+    links.retention().expiryPauses().forEach((name, cause) -> problems.add(name + ": " + cause));
     problems.addAll(sentences(state, linkProblems(status)));
     DescriptionFollower.Progress progress = follower.progress();
     List<String> notes = new ArrayList<>(notices.notes(state));

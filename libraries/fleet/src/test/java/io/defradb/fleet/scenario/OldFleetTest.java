@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A fleet whose oldest documents have left no trace reports a loss only if there is one. */
 @Tag("slow")
@@ -127,6 +129,31 @@ class OldFleetTest {
 
     assertThat(List.of(device, fleet.hub, second)).allMatch(it -> readings(it).isEmpty());
     requireOk(fleet);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void givenAHubWhoseClockJumpsAhead_thenNothingExpiresUntilACorrectionOrARestart(boolean isRight) {
+    var fleet = new SimulatedFleet(1, YAML.formatted("{name: hub-a}", EXPIRY), true);
+    create(fleet.hub, "young");
+    fleet.run(Duration.ofMinutes(1));
+
+    fleet.hub.setClockOffset(Duration.ofDays(400));
+    fleet.run(Duration.ofMinutes(2));
+
+    assertThat(readings(fleet.hub)).hasSize(1);
+    fleet.awaitState(fleet.hub, "hub-a", MemberStatus.State.FAILING);
+    if (isRight) {
+      fleet.hub.stop();
+      fleet.hub.start();
+    } else {
+      fleet.hub.setClockOffset(Duration.ZERO);
+    }
+    fleet.run(Duration.ofMinutes(1));
+    fleet.awaitState(fleet.hub, "hub-a", MemberStatus.State.OK);
+    assertThat(readings(fleet.hub)).hasSize(isRight ? 0 : 1);
+    fleet.run(Duration.ofMinutes(10));
+    assertThat(readings(fleet.hub)).isEmpty();
   }
 
   private static void requireOk(SimulatedFleet fleet) {

@@ -157,7 +157,8 @@ class RestoredDeviceTest {
             schema: "type Pump { name: String %s state: String }"
             flows: [{collection: Pump, direction: up}]
             retention: [{collection: Pump, evictAfter: 1s, maxSize: 1MB, writeOnce: %s}]
-            """.formatted(key, isWriteOnce),
+            """
+                .formatted(key, isWriteOnce),
             true);
     SimulatedMember second = fleet.joinHub("hub-b");
     SimulatedMember device = fleet.join("pump", "", Map.of());
