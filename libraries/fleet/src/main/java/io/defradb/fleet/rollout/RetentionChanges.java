@@ -8,9 +8,13 @@ import io.defradb.fleet.description.Flow;
 import io.defradb.fleet.description.Hub;
 import io.defradb.fleet.description.Layout;
 import io.defradb.fleet.description.RetentionRule;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -44,8 +48,44 @@ record RetentionChanges(List<RetentionRule> before) {
   }
 
   /** Names the collections whose rules can lose data. */
-  static List<String> warnings(Layout layout) {
-    return Stream.concat(confirmedByOneHub(layout), evictedByHubsAndSentDown(layout)).toList();
+  List<String> warnings(Layout layout) {
+    return Stream.of(
+            confirmedByOneHub(layout), evictedByHubsAndSentDown(layout), expiringEarlier(layout))
+        .flatMap(Function.identity())
+        .toList();
+  }
+
+  private Stream<String> expiringEarlier(Layout layout) {
+    return layout.retention().stream()
+        .flatMap(rule ->
+            rule.expiry().filter(age -> !hasExpired(rule, age)).stream()
+                .map(age ->
+                    "As soon as you apply this file, the hubs remove all documents of "
+                        + rule.collection()
+                        + " that are older than "
+                        + inWords(age)
+                        + ". Only a backup can bring them back."));
+  }
+
+  /** Returns whether the hubs of a rule already remove the documents of an age. */
+  private boolean hasExpired(RetentionRule rule, Duration age) {
+    return before.stream()
+        .filter(old -> old.collection().equals(rule.collection()))
+        .filter(old -> old.labels().equals(rule.labels()))
+        .flatMap(old -> old.expiry().stream())
+        .anyMatch(old -> old.compareTo(age) <= 0);
+  }
+
+  /** Spells out the unit, because {@code 6m} is easily meant as months. */
+  private static String inWords(Duration age) {
+    ChronoUnit unit =
+        Stream.of(ChronoUnit.DAYS, ChronoUnit.HOURS, ChronoUnit.MINUTES)
+            .filter(it -> age.toSeconds() % it.getDuration().toSeconds() == 0)
+            .findFirst()
+            .orElse(ChronoUnit.SECONDS);
+    long count = age.dividedBy(unit.getDuration());
+    String plural = unit.name().toLowerCase(Locale.ROOT);
+    return count + " " + (count == 1 ? plural.substring(0, plural.length() - 1) : plural);
   }
 
   private static Stream<String> evictedByHubsAndSentDown(Layout layout) {

@@ -98,7 +98,7 @@ public record Rollout(Database database, boolean movesDocuments) {
     var retention =
         new RetentionChanges(current == null ? List.of() : current.layout().retention());
     Layout layout = retention.withDefaults(file.layout());
-    List<String> warnings = new ArrayList<>(RetentionChanges.warnings(layout));
+    List<String> warnings = new ArrayList<>(retention.warnings(layout));
     warnings.addAll(FlowWarnings.of(layout));
     Definitions before = current == null ? Definitions.NONE : current.definitions();
     try (Transaction transaction = database.begin(false)) {

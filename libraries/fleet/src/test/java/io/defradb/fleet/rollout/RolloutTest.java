@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -133,6 +134,26 @@ class RolloutTest {
     assertThat(hub.prepare(yaml).plan().warnings())
         .hasSize(warnings)
         .allMatch(it -> it.startsWith("Hubs evict A"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"6m, 6 minutes", "24h, 1 day", "90d,", "100d,"})
+  void givenHubsThatKeep90Days_whenAnotherAgeIsPrepared_thenThePlanWarnsOnlyOfAShorterAge(
+      String age, @Nullable String named) {
+    String yaml =
+        file("type A { x: Int }")
+            + "flows: [{collection: A, direction: up}]\n"
+            + "retention: [{collection: A, role: hub, evictAfter: AGE, dropUnconfirmed: true,"
+            + " acceptLimits: true}]";
+    assertThat(hub.prepare(yaml.replace("AGE", "90d")).plan().warnings())
+        .singleElement()
+        .asString()
+        .contains("remove all documents of A that are older than 90 days.");
+    hub.publish(yaml.replace("AGE", "90d"));
+
+    assertThat(hub.prepare(yaml.replace("AGE", age)).plan().warnings())
+        .hasSize(named == null ? 0 : 1)
+        .allMatch(it -> it.contains("older than " + named + "."));
   }
 
   @ParameterizedTest
