@@ -72,7 +72,7 @@ groups:
         for: 10m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.member }}{{ $labels.instance }} has {{ $value }}% of a size limit left"
+          summary: "{{ $labels.member }}{{ $labels.instance }} has {{ $value }}% of its room for writes left"
           runbook: docs/guide/alerts.md#bufferfills
       - alert: BackupOld
         expr: >-

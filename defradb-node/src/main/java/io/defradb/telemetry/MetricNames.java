@@ -207,7 +207,9 @@ public final class MetricNames {
           entry(MEMBER_BEHIND, "Seconds for which the device had lacked changes of its hub"),
           entry(MEMBER_UNDELIVERED, "Documents with withheld or lost changes, until acknowledged"),
           entry(MEMBER_WARNINGS, "Documents that the member has received with a warning"),
-          entry(MEMBER_ROOM, "Smallest share of a size limit that is left for an outage"),
+          entry(
+              MEMBER_ROOM,
+              "Smallest share of a size limit that is left for an outage; 0 if a device can store nothing"),
           entry(MEMBER_OFFLINE, "Time for which the member's label offline lets it be silent"),
           entry(MEMBER_FREE_DISK, "Free bytes on the disk of the member's store"),
           entry(MEMBER_COMMITS_REJECTED, "Rejected commits that the member has sent or received"),

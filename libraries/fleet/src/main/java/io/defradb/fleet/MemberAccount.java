@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *     changes from a device. A report has up to {@link #NEIGHBOURS_MAX}
  * @param mark {@code null} unless a device has sent the report, and has undelivered writes
  * @param roomPercent the smallest share of a size limit that is left for an outage; 100 if the
- *     member has no limit, or does not report it
+ *     member has no limit, or does not report it; 0 if a device's store has failed
  */
 @PublicApi
 public record MemberAccount(

@@ -26,6 +26,7 @@ import io.defradb.db.retention.policy.RetentionRecords;
 import io.defradb.document.Value;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.DocumentIdentity;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -235,10 +236,10 @@ final class Approval {
 
   private Outcome decide(int index, Map<String, Confirmation> responses) {
     if (expiry.explains(policy)) {
-      return context
-          .expiryPause(policy, expiry)
-          .<Outcome>map(cause -> new Waiting(cause, true))
-          .orElse(new Confirmed(true, false));
+      Duration age = policy.evictAfter();
+      return age != null && context.clockWatch().holdsBack(age)
+          ? new Waiting(ClockWatch.CAUSE, true)
+          : new Confirmed(true, false);
     }
     Candidate candidate = asked.get(index);
     long expiredUntil = expiry.until(context.clock().instant().getEpochSecond());

@@ -18,6 +18,7 @@ import io.defradb.schema.CollectionVersion;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 
@@ -114,6 +115,11 @@ final class CollectionRetention {
     return isMore;
   }
 
+  /** See {@link PromiseSchedule#obstacle}. */
+  Optional<String> confirmationObstacle(long round) {
+    return promising.obstacle(round).map(context.peers()::withNames);
+  }
+
   /** {@code isUntried} lets writers wait, because the rules have not yet run at this size. */
   private void limitWrites(CollectionVersion collection, long size, long round, boolean isUntried) {
     SizeLimits limits = context.database().sizeLimits();
@@ -172,12 +178,18 @@ final class CollectionRetention {
     requests.remove(rule);
     request.approved.join();
     Selection selection = request.selection;
-    Execution done =
-        selection.candidates.isEmpty()
-                && selection.leftovers.isEmpty()
-                && (rule != Rule.PROMISE || selection.examined == 0)
-            ? null
-            : execute(selection, sizes);
+    Execution done;
+    try {
+      done =
+          selection.candidates.isEmpty()
+                  && selection.leftovers.isEmpty()
+                  && (rule != Rule.PROMISE || selection.examined == 0)
+              ? null
+              : execute(selection, sizes);
+    } catch (DefraException failure) {
+      pass.fail(round);
+      throw failure;
+    }
     if (done != null && done.freedBytes > 0) {
       promising.noteFreed(CollectionSizes.withReserve(done.freedBytes));
       freedRound = round;
@@ -185,7 +197,7 @@ final class CollectionRetention {
     }
     pass.end(selection, done, round);
     if (rule == Rule.PROMISE) {
-      promising.advance(pass.position(), done != null && done.isBlocked, round);
+      promising.advance(pass.position(), done != null && done.isBlocked ? done.reason : "", round);
       if (done != null && !done.isBlocked && !done.reason.isEmpty()) {
         promising.noteIncomplete(round);
       }

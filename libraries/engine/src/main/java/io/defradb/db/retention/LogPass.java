@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LogPass {
   private static final int BLOCKED_ROUNDS_MAX = 3 * Retention.ROUNDS_PER_SECOND;
+  private static final int FAILED_ROUNDS_MAX = 15 * Retention.ROUNDS_PER_SECOND;
   private static final int REVISIT_ROUNDS_MAX = 60 * Retention.ROUNDS_PER_SECOND;
   private static final int REVISITED_PER_ROUND = 5_000 / Retention.ROUNDS_PER_SECOND;
   private static final int BATCH_MIN = 32;
@@ -18,6 +19,7 @@ final class LogPass {
   private long deferred = Long.MAX_VALUE;
   private long nextRound;
   private int blockedRounds;
+  private int failedRounds;
   private long revisitedRound;
   private int revisitRounds = Retention.ROUNDS_PER_SECOND;
   private long skipped;
@@ -73,7 +75,17 @@ final class LogPass {
     boolean hasCuts = selection.candidates.values().stream().anyMatch(each -> each.isCut);
     batch = isBlocked && !hasCuts ? BATCH_MIN : Math.min(4 * batch, ConfirmationRequest.CLAIMS_MAX);
     blockedRounds = isBlocked ? pauseAfterBlock(selection.rule, removed) : 0;
+    failedRounds = 0;
     nextRound = round + (isIdle ? Retention.ROUNDS_PER_SECOND : blockedRounds);
+  }
+
+  /**
+   * Delays the repetition of a selection that could not be stored, as it asks the keepers again.
+   */
+  void fail(long round) {
+    batch = BATCH_MIN;
+    failedRounds = Math.min(2 * failedRounds + 1, FAILED_ROUNDS_MAX);
+    nextRound = round + failedRounds;
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.defradb.db.retention;
 
+import java.util.Optional;
 import java.util.function.IntSupplier;
 
 /**
@@ -18,6 +19,8 @@ final class PromiseSchedule {
   /** A keeper may never get some documents, for example those outside a filter. */
   private static final int REPEATS_MAX = 6;
 
+  private static final int STALLED_ROUNDS = 300 * Retention.ROUNDS_PER_SECOND;
+
   private final IntSupplier countConnected;
 
   /** The size at the start of the last pass, less the bytes that were freed since. */
@@ -28,6 +31,9 @@ final class PromiseSchedule {
 
   private long nextRound;
   private int pauseRounds;
+  private long reachedSeq;
+  private long progressRound;
+  private String blockingReason = "";
 
   /** The number of keepers that were connected when the pause began. */
   private int connectedKeepers;
@@ -74,8 +80,18 @@ final class PromiseSchedule {
         repeats < REPEATS_MAX ? round + ((long) REPEAT_ROUNDS << repeats) : Long.MAX_VALUE;
   }
 
-  /** Records how far a step has come. */
-  void advance(long seq, boolean isBlocked, long round) {
+  /** Returns why the pass has not advanced for minutes, if so. */
+  Optional<String> obstacle(long round) {
+    return Optional.of(blockingReason)
+        .filter(reason -> !reason.isEmpty() && round >= progressRound + STALLED_ROUNDS);
+  }
+
+  /** Records how far a step has come, and what has blocked it; empty if nothing has. */
+  void advance(long seq, String reason, long round) {
+    boolean isBlocked = !reason.isEmpty();
+    progressRound = seq != reachedSeq || blockingReason.isEmpty() ? round : progressRound;
+    reachedSeq = seq;
+    blockingReason = seq >= goalSeq ? "" : reason;
     goalSeq = seq >= goalSeq ? 0 : goalSeq;
     pauseRounds = isBlocked ? Math.min(2 * pauseRounds + 1, PAUSE_ROUNDS_MAX) : 0;
     nextRound = round + pauseRounds;

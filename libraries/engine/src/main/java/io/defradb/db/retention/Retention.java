@@ -6,6 +6,7 @@ import io.defradb.db.ConflictRetry;
 import io.defradb.db.Transaction;
 import io.defradb.db.feed.DocumentFilter;
 import io.defradb.db.feed.Feed;
+import io.defradb.db.log.LogEntry;
 import io.defradb.db.order.OrderMaintainer;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.retention.keeper.Keeper;
@@ -25,6 +26,7 @@ import io.defradb.storage.Snapshot;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,6 +37,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +57,7 @@ public final class Retention {
   private final Runnable wake;
   private final CollectionSizes sizes;
   private final Map<String, CollectionRetention> enforced = new HashMap<>();
+  private volatile Map<String, String> obstacles = Map.of();
   private volatile boolean isIdle;
   private long generation;
   private volatile long busyRound;
@@ -87,13 +91,17 @@ public final class Retention {
       Filters filters,
       OrderMaintainer orders,
       Worker worker) {
+    long startSeq = database.lastSeq();
+    var clockWatch =
+        new ClockWatch(
+            clock, () -> database.read(it -> it.log().entry(startSeq).map(LogEntry::time)));
     this.context =
         new RetentionContext(
             database,
             store,
             feed,
             clock,
-            new ClockWatch(clock),
+            clockWatch,
             filters,
             orders,
             new AtomicReference<>(RetentionPeers.NONE),
@@ -319,17 +327,22 @@ public final class Retention {
     }
   }
 
-  /** Returns why documents do not expire as their policies say, by the names of collections. */
-  public Map<String, String> expiryPauses() {
-    Map<String, String> pauses = new TreeMap<>();
+  /** Returns why the keepers have not confirmed new documents for minutes, by collection. */
+  public Map<String, String> confirmationObstacles() {
+    return obstacles;
+  }
+
+  /** Returns why a hub keeps documents beyond their age, if it does. */
+  public Optional<String> expiryPause() {
     try (Transaction transaction = context.database().begin(true)) {
-      readPolicies(transaction)
-          .forEach((collection, policy) ->
-              context
-                  .expiryPause(policy, new RetentionRecords(transaction, collection).hubExpiry())
-                  .ifPresent(cause -> pauses.put(collection.name(), cause)));
+      return readPolicies(transaction).entrySet().stream()
+          .filter(it ->
+              new RetentionRecords(transaction, it.getKey()).hubExpiry().explains(it.getValue()))
+          .flatMap(it -> Stream.ofNullable(it.getValue().evictAfter()))
+          .filter(context.clockWatch()::isHoldingBack)
+          .findAny()
+          .map(age -> ClockWatch.CAUSE);
     }
-    return pauses;
   }
 
   /** Measures all collections. Reads the whole store. */
@@ -394,11 +407,13 @@ public final class Retention {
     long round = rounds.get();
     sizes.update(limits, round);
     boolean isMore = false;
+    Map<String, String> found = new TreeMap<>();
     for (CollectionVersion collection : policies.keySet()) {
-      isMore |=
-          Objects.requireNonNull(enforced.get(collection.collectionId()))
-              .step(collection, sizes, round);
+      CollectionRetention each = Objects.requireNonNull(enforced.get(collection.collectionId()));
+      isMore |= each.step(collection, sizes, round);
+      each.confirmationObstacle(round).ifPresent(cause -> found.put(collection.name(), cause));
     }
+    obstacles = Collections.unmodifiableMap(found);
     return isMore;
   }
 

@@ -4,8 +4,6 @@ import io.defradb.db.Transaction;
 import io.defradb.db.feed.Feed;
 import io.defradb.db.feed.FeedConsumer;
 import io.defradb.db.order.OrderMaintainer;
-import io.defradb.db.policy.RetentionPolicy;
-import io.defradb.db.retention.policy.HubExpiry;
 import io.defradb.db.txn.StoreDatabase;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.storage.KeyValueStore;
@@ -13,7 +11,6 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -34,13 +31,6 @@ record RetentionContext(
     Runnable check) {
   RetentionPeers peers() {
     return Objects.requireNonNull(network.get());
-  }
-
-  /** Returns why a hub that removes the last copies of old documents does not do that now. */
-  Optional<String> expiryPause(RetentionPolicy policy, HubExpiry expiry) {
-    return Optional.ofNullable(policy.evictAfter())
-        .filter(age -> expiry.explains(policy))
-        .flatMap(clockWatch::doubt);
   }
 
   /** Returns what replicators and the consumers of the change feed still need. */

@@ -119,7 +119,8 @@ final class Reporter {
     tasks.problem().ifPresent(problems::add);
     mqttProblem(state).ifPresent(problems::add);
     List<String> waiting = new ArrayList<>();
-    int room = 100;
+    // Only hubs are scraped, so the room is what pages for a device that can store nothing.
+    int room = !state.isHub() && links.database().storeFailure().isPresent() ? 0 : 100;
     for (RetentionSummary summary : links.retention().summaries()) {
       room = Math.min(room, summary.roomPercent());
       if (!summary.fullCause().isEmpty()) {
@@ -129,12 +130,19 @@ final class Reporter {
         waiting.add(summary.collection() + ": " + summary.awaitedKeeper());
       }
     }
-    links.retention().expiryPauses().forEach((name, cause) -> problems.add(name + ": " + cause));
+    links.retention().expiryPause().ifPresent(problems::add);
     problems.addAll(sentences(state, linkProblems(status)));
     DescriptionFollower.Progress progress = follower.progress();
     List<String> notes = new ArrayList<>(notices.notes(state));
     notes.addAll(progress.notes());
     notes.addAll(waiting);
+    if (room > 0 && !status.connected().isEmpty()) { // otherwise a problem names the cause
+      links
+          .retention()
+          .confirmationObstacles()
+          .forEach(
+              (name, cause) -> notes.add(name + ": new documents await a confirmation: " + cause));
+    }
     notes.addAll(sentences(state, status.warnings()));
     tasks.note().ifPresent(notes::add);
     Optional.ofNullable(intake)

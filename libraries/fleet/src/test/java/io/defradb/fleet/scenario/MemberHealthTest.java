@@ -41,9 +41,11 @@ class MemberHealthTest {
     fleet.run(Duration.ofSeconds(10));
     assertThat(status().state()).isEqualTo(MemberStatus.State.FAILING);
     assertThat(status().report().problems()).contains("its disk is full, so it rejects all writes");
+    assertThat(status().report().account().roomPercent()).isZero();
 
     pump.disk().setFull(false);
     fleet.awaitState(fleet.hub, "pump", MemberStatus.State.OK);
+    assertThat(status().report().account().roomPercent()).isEqualTo(100);
   }
 
   @Test
@@ -65,6 +67,28 @@ class MemberHealthTest {
 
     assertThat(fleet.hub.replica().state().get("Reading").size()).isEqualTo(2_000);
     assertThat(pump.replica().state().get("Reading").size()).isZero();
+  }
+
+  @Test
+  void givenNoFreeByte_whenEvictionsFail_thenTheDeviceRarelyAsksItsHubAndEvictsAfterwards() {
+    SimulatedFleet.apply(
+        fleet.hub,
+        YAML.replace(", rate: 1KB/s", "") + "retention: [{collection: Reading, evictAfter: 1m}]");
+    fleet.run(Duration.ofSeconds(10));
+    for (int i = 0; i < 500; i++) {
+      pump.replica().create("Reading", "{\"text\":\"" + i + "\"}", EncryptionChoice.NONE);
+    }
+    fleet.run(Duration.ofSeconds(50));
+    pump.disk().setFull(true);
+    fleet.run(Duration.ofSeconds(40));
+    long before = pump.exchangedBytes();
+
+    fleet.run(Duration.ofMinutes(1));
+
+    assertThat(pump.exchangedBytes() - before).isLessThan(50_000);
+    pump.disk().setFull(false);
+    fleet.run(Duration.ofSeconds(30));
+    assertThat(pump.replica().state().get("Reading")).isEmpty();
   }
 
   @Test

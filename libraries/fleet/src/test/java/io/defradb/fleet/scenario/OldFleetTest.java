@@ -131,6 +131,57 @@ class OldFleetTest {
     requireOk(fleet);
   }
 
+  @Test
+  void givenAHubThatWasRestoredAfterDocumentsHadExpired_thenACheckDoesNotMissThem() {
+    var fleet =
+        new SimulatedFleet(
+            1,
+            YAML.formatted(
+                "{name: hub-a}, {name: hub-b}",
+                EXPIRY + ", {collection: Reading, evictAfter: 10s}"),
+            true);
+    SimulatedMember device = fleet.join("pump", "device", Map.of());
+    SimulatedMember second = fleet.joinHub("hub-b");
+    fleet.run(Duration.ofSeconds(30));
+    boolean usesFirst = SimulatedFleet.find(device, "pump").orElseThrow().hub().equals("hub-a");
+    SimulatedMember used = usesFirst ? fleet.hub : second;
+    var copy = used.disk().copy();
+    create(device, "old");
+    fleet.run(Duration.ofMinutes(12));
+
+    used.kill();
+    used.disk().restore(copy);
+    used.start();
+    fleet.run(Duration.ofMinutes(5));
+
+    assertThat(SimulatedFleet.find(device, "pump").orElseThrow().hub()).isEqualTo(used.name());
+    requireOk(fleet);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void givenAHubThatStartsMuchLater_thenNothingExpiresUntilACorrectionOrForADay(boolean isRight) {
+    var fleet = new SimulatedFleet(1, YAML.formatted("{name: hub-a}", EXPIRY), true);
+    create(fleet.hub, "young");
+    fleet.run(Duration.ofMinutes(1));
+
+    fleet.hub.stop();
+    fleet.hub.setClockOffset(Duration.ofDays(400));
+    fleet.hub.start();
+    fleet.run(Duration.ofMinutes(2));
+
+    assertThat(readings(fleet.hub)).hasSize(1);
+    fleet.awaitState(fleet.hub, "hub-a", MemberStatus.State.FAILING);
+    if (isRight) {
+      fleet.run(Duration.ofDays(1));
+    } else {
+      fleet.hub.setClockOffset(Duration.ZERO);
+      fleet.run(Duration.ofMinutes(1));
+    }
+    fleet.awaitState(fleet.hub, "hub-a", MemberStatus.State.OK);
+    assertThat(readings(fleet.hub)).hasSize(isRight ? 0 : 1);
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void givenAHubWhoseClockJumpsAhead_thenNothingExpiresUntilACorrectionOrARestart(boolean isRight) {
@@ -144,6 +195,7 @@ class OldFleetTest {
     assertThat(readings(fleet.hub)).hasSize(1);
     fleet.awaitState(fleet.hub, "hub-a", MemberStatus.State.FAILING);
     if (isRight) {
+      create(fleet.hub, "later");
       fleet.hub.stop();
       fleet.hub.start();
     } else {
@@ -151,7 +203,7 @@ class OldFleetTest {
     }
     fleet.run(Duration.ofMinutes(1));
     fleet.awaitState(fleet.hub, "hub-a", MemberStatus.State.OK);
-    assertThat(readings(fleet.hub)).hasSize(isRight ? 0 : 1);
+    assertThat(readings(fleet.hub)).hasSize(1);
     fleet.run(Duration.ofMinutes(10));
     assertThat(readings(fleet.hub)).isEmpty();
   }

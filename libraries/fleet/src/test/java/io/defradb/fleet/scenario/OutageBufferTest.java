@@ -65,6 +65,34 @@ class OutageBufferTest {
   }
 
   @Test
+  void givenADeviceThatReachesOnlyOneHub_thenANoteNamesTheOtherHubUntilItIsReached() {
+    fleet.run(Duration.ofMinutes(1));
+    while (written < 20) {
+      write();
+    }
+    fleet.run(Duration.ofMinutes(10));
+    assertThat(shownNotes()).isEmpty();
+
+    fleet.network.part("pump", "hub-b");
+    while (retention().roomPercent() > 80) {
+      write();
+    }
+    fleet.run(Duration.ofMinutes(8));
+
+    assertThat(shownNotes())
+        .singleElement()
+        .asString()
+        .startsWith("Reading: new documents await a confirmation: the keeper hub-b cannot");
+    fleet.network.join("pump", "hub-b");
+    fleet.run(Duration.ofMinutes(2));
+    assertThat(shownNotes()).isEmpty();
+  }
+
+  private List<String> shownNotes() {
+    return SimulatedFleet.find(fleet.hub, "pump").orElseThrow().report().notes();
+  }
+
+  @Test
   void givenADeadHub_whenTheDeviceFillsUp_thenTheOtherHubFollowsItsRoomAndTheErrorNamesTheHub() {
     fleet.run(Duration.ofMinutes(1));
     hubs.get(1).kill();

@@ -43,13 +43,13 @@ final class OtherKeepers {
 
   /** Returns the verdicts, in which only the documents that all keepers lack are still lost. */
   CompletionStage<List<Verdict>> confirm(List<Verdict> verdicts) {
-    return revise(verdicts, Verdict::isLostThere, OtherKeepers::unlessKept)
+    return revise(verdicts, Verdict::isLostThere, this::unlessKept)
         .thenApply(all -> {
           String doubt =
               "the document was evicted, and the keepers " + unavailable + " could not be asked";
           return unavailable.isEmpty()
               ? all
-              : all.stream().map(it -> it.notLost(Side.THERE, doubt)).toList();
+              : all.stream().map(it -> it.notLost(Side.THERE, withNames(doubt))).toList();
         });
   }
 
@@ -69,11 +69,16 @@ final class OtherKeepers {
             (keeper, verdict, kept) -> verdict.withAgeOf(kept, unmarkedSeconds));
   }
 
-  private static Verdict unlessKept(PeerId keeper, Verdict lost, Inquiry.State kept) {
+  private Verdict unlessKept(PeerId keeper, Verdict lost, Inquiry.State kept) {
     return kept.holding() == Copy.Holding.NOT_ALL
         ? lost
         : lost.notLost(
-            Side.THERE, "the document was evicted, and the keeper " + keeper + " has it");
+            Side.THERE,
+            withNames("the document was evicted, and the keeper " + keeper + " has it"));
+  }
+
+  private String withNames(String message) {
+    return context.rules().members().withHubNames(message);
   }
 
   /** Asks one keeper after the other about the verdicts that are still open. */

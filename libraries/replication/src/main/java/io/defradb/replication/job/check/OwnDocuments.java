@@ -39,6 +39,9 @@ final class OwnDocuments {
   private final boolean hasMarkers;
   private final boolean isAuthority;
 
+  /** The log position up to which the hubs may have removed evicted documents for their age. */
+  private final long expiredSeq;
+
   /** How far the peer should have one of this node's documents. */
   enum Duty {
     NONE,
@@ -78,6 +81,10 @@ final class OwnDocuments {
     this.sent = scope(expected.sent());
     this.received = scope(expected.received());
     this.isAuthority = context.rules().members().isAuthority(view.peer());
+    this.expiredSeq =
+        new RetentionRecords(transaction, collection)
+            .hubExpiry()
+            .untilSeq(context.clock().instant().getEpochSecond());
     // No filter can be tested on an evicted document. A keeper has confirmed it, though.
     this.hasMarkers =
         sent.isWhole()
@@ -197,7 +204,8 @@ final class OwnDocuments {
     if (copy.presence() == Presence.EVICTED && hasMarkers && isVisible(docId)) {
       heads = copy.heads();
       if (!copy.isWithFormerHubs()) {
-        duty = copy.mayBeHidden(collection) ? Duty.IF_STORED : Duty.FULL;
+        boolean hasExpired = copy.seq() <= expiredSeq && !copy.isKnownLost();
+        duty = hasExpired || copy.mayBeHidden(collection) ? Duty.IF_STORED : Duty.FULL;
       }
     } else if (isStored && isVisible(docId)) {
       heads = sent.sharedHeads(docId, copy.heads());
