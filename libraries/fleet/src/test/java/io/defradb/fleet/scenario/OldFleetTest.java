@@ -60,6 +60,56 @@ class OldFleetTest {
   }
 
   @Test
+  void givenADeviceThatHasRecovered_whenItSwitchesHubs_thenItsEvictedReadingsAreNotListedToIt() {
+    var fleet =
+        new SimulatedFleet(
+            1,
+            YAML.formatted("{name: hub-a}, {name: hub-b}", "{collection: Reading, evictAfter: 2s}"),
+            true);
+    SimulatedMember device = fleet.join("pump", "device", Map.of());
+    SimulatedMember second = fleet.joinHub("hub-b");
+    fleet.run(Duration.ofMinutes(2));
+    for (int i = 0; i < 1_000; i++) {
+      create(device, "r" + i);
+    }
+    fleet.await("they are evicted", () -> readings(device).isEmpty());
+    boolean usesFirst = SimulatedFleet.find(device, "pump").orElseThrow().hub().equals("hub-a");
+    long before = device.exchangedBytes();
+
+    (usesFirst ? fleet.hub : second).kill();
+    create(device, "later");
+    fleet.run(Duration.ofMinutes(1));
+
+    assertThat(readings(usesFirst ? second : fleet.hub)).hasSize(1_001);
+    assertThat(device.exchangedBytes() - before).isLessThan(30_000);
+  }
+
+  @Test
+  void givenARestoredHub_whenADeviceRestarts_thenTheReadingsOfTheBackupAreNotListedToIt() {
+    var fleet =
+        new SimulatedFleet(
+            1, YAML.formatted("{name: hub-a}", "{collection: Reading, evictAfter: 2s}"), true);
+    SimulatedMember device = fleet.join("pump", "device", Map.of());
+    for (int i = 0; i < 1_000; i++) {
+      create(device, "r" + i);
+    }
+    fleet.run(Duration.ofMinutes(15));
+    var copy = fleet.hub.disk().copy();
+    create(fleet.hub, "later");
+    device.stop();
+    device.start();
+    fleet.run(Duration.ofMinutes(1));
+    restore(fleet, copy);
+
+    device.stop();
+    device.start();
+    long before = device.exchangedBytes();
+    fleet.run(Duration.ofMinutes(1));
+
+    assertThat(device.exchangedBytes() - before).isLessThan(30_000);
+  }
+
+  @Test
   void givenAHubWhoseDocumentsExpire_whenItIsRestored_thenOnlyAYoungDocumentIsLost() {
     var fleet =
         new SimulatedFleet(

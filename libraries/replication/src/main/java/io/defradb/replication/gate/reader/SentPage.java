@@ -48,7 +48,7 @@ public record SentPage(
   private static final int ENTRIES_MAX = 10_000;
   private static final int COMMITS_MAX = 256;
 
-  /** The tolerated difference between the clocks of two targets of the peer. */
+  /** The tolerated difference between the clocks of two machines that the peer has asked. */
   private static final Duration CLOCK_SKEW = Duration.ofMinutes(10);
 
   public SentPage {
@@ -64,8 +64,7 @@ public record SentPage(
   public static SentPage read(PeerView view, SentRequest request) {
     Selection selection = request.selection();
     LogReader log = view.transaction().log();
-    long last =
-        selection == Selection.NONE ? log.newestSeq() : LogPosition.seq(request.after(), log);
+    long last = selection == Selection.NONE ? log.newestSeq() : start(request.after(), log);
     long limit = LogPosition.seq(request.end(), log);
     long newest = limit == 0 ? log.newestSeq() : limit;
     int examined = 0;
@@ -115,6 +114,25 @@ public record SentPage(
         relayed,
         inheritance.signers(),
         inheritance.scope());
+  }
+
+  /**
+   * Returns the entry after which a page begins. A restored log lacks the position, but its entries
+   * from before the position's time were in the former log too, so the peer has examined them.
+   */
+  private static long start(Bytes position, LogReader log) {
+    long low = LogPosition.seq(position, log);
+    long high = low > 0 ? low : Math.min(LogPosition.claimedSeq(position), log.newestSeq());
+    Instant examined = LogPosition.time(position).minus(CLOCK_SKEW);
+    while (low < high) {
+      long middle = low + (high - low + 1) / 2;
+      if (log.next(middle - 1).filter(it -> it.time().isBefore(examined)).isPresent()) {
+        low = middle;
+      } else {
+        high = middle - 1;
+      }
+    }
+    return low;
   }
 
   /**

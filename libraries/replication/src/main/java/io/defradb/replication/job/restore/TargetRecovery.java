@@ -52,6 +52,9 @@ final class TargetRecovery {
   private final Database database;
   private final Executor workers;
 
+  /** Whether no other target had completed the recovery when this target was added. */
+  private final boolean isFirst;
+
   /** The newest position in any target's log when the first pass began. */
   private volatile @Nullable Bytes signedFrom;
 
@@ -75,7 +78,8 @@ final class TargetRecovery {
     this.search = search;
     this.database = node.commitReturn.database();
     this.workers = node.scheduler.workers();
-    this.state = new RecoveryState(!node.deletions.hasEnded(), node.host.loop().nanoTime());
+    this.isFirst = !node.deletions.hasEnded();
+    this.state = new RecoveryState(isFirst, node.host.loop().nanoTime());
     this.task = node.scheduler.task(ACTIVITY, peer, BACKOFF, this::run);
   }
 
@@ -169,6 +173,10 @@ final class TargetRecovery {
     // Another target can end the recovery, and then only this list reveals a repeated creation.
     if (!state.listsEarlierRunsOnly() || node.hasOneTarget.getAsBoolean()) {
       started.complete(true);
+    }
+    if (!isFirst) { // The other target has listed what it has relayed, which can be a whole
+      // history.
+      return readPages(from -> node.sentCommits.delivered(peer, from, end), position(), true);
     }
     Bytes known = signedFrom;
     Bytes newest =

@@ -32,6 +32,11 @@ public record SentCommits(RpcClient client)
     return call(peer, new SentRequest(Selection.SENT_OR_SIGNED, position, end, newest));
   }
 
+  /** Requests a page like {@link #between}, without the commits that other nodes have relayed. */
+  public CompletionStage<SentPage> delivered(PeerId peer, Bytes position, Bytes end) {
+    return call(peer, new SentRequest(Selection.SENT, position, end, Bytes.EMPTY));
+  }
+
   /** Requests a page like {@link #between}, with only the commits of this node's predecessors. */
   public CompletionStage<SentPage> inherited(PeerId peer, Bytes position, Bytes end) {
     return call(peer, new SentRequest(Selection.INHERITED, position, end, Bytes.EMPTY));
