@@ -174,8 +174,8 @@ final class TargetRecovery {
     if (!state.listsEarlierRunsOnly() || node.hasOneTarget.getAsBoolean()) {
       started.complete(true);
     }
-    if (!isFirst) { // The other target has listed what it has relayed, which can be a whole
-      // history.
+    if (!isFirst) {
+      // The other target has listed what it has relayed, which can be a whole history.
       return readPages(from -> node.sentCommits.delivered(peer, from, end), position(), true);
     }
     Bytes known = signedFrom;
