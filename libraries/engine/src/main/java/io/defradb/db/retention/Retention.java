@@ -37,7 +37,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +57,7 @@ public final class Retention {
   private final CollectionSizes sizes;
   private final Map<String, CollectionRetention> enforced = new HashMap<>();
   private volatile Map<String, String> obstacles = Map.of();
+  private volatile boolean isExpiryPaused;
   private volatile boolean isIdle;
   private long generation;
   private volatile long busyRound;
@@ -334,15 +334,15 @@ public final class Retention {
 
   /** Returns why a hub keeps documents beyond their age, if it does. */
   public Optional<String> expiryPause() {
-    try (Transaction transaction = context.database().begin(true)) {
-      return readPolicies(transaction).entrySet().stream()
-          .filter(it ->
-              new RetentionRecords(transaction, it.getKey()).hubExpiry().explains(it.getValue()))
-          .flatMap(it -> Stream.ofNullable(it.getValue().evictAfter()))
-          .filter(context.clockWatch()::isHoldingBack)
-          .findAny()
-          .map(age -> ClockWatch.CAUSE);
-    }
+    return isExpiryPaused ? Optional.of(ClockWatch.CAUSE) : Optional.empty();
+  }
+
+  private boolean isExpiryPaused(
+      Transaction transaction, CollectionVersion collection, RetentionPolicy policy) {
+    Duration age = policy.evictAfter();
+    return age != null
+        && context.clockWatch().isHoldingBack(age)
+        && new RetentionRecords(transaction, collection).hubExpiry().explains(policy);
   }
 
   /** Measures all collections. Reads the whole store. */
@@ -397,6 +397,9 @@ public final class Retention {
       isIdle = !RetentionRecords.hasPolicies(transaction.local());
       policies = readPolicies(transaction);
       retain(policies, transaction.catalog().generation());
+      isExpiryPaused =
+          policies.entrySet().stream()
+              .anyMatch(it -> isExpiryPaused(transaction, it.getKey(), it.getValue()));
     }
     Map<CollectionVersion, Long> limits = new LinkedHashMap<>();
     policies.forEach((collection, policy) -> {

@@ -46,10 +46,13 @@ final class OtherKeepers {
     return revise(verdicts, Verdict::isLostThere, this::unlessKept)
         .thenApply(all -> {
           String doubt =
-              "the document was evicted, and the keepers " + unavailable + " could not be asked";
+              withNames(
+                  "the document was evicted, and the keepers "
+                      + unavailable
+                      + " could not be asked");
           return unavailable.isEmpty()
               ? all
-              : all.stream().map(it -> it.notLost(Side.THERE, withNames(doubt))).toList();
+              : all.stream().map(it -> it.notLost(Side.THERE, doubt)).toList();
         });
   }
 
