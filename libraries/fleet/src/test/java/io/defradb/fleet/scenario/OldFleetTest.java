@@ -133,6 +133,24 @@ class OldFleetTest {
   }
 
   @Test
+  void givenADocumentThatWasEvictedBeforeHubsHadAnAge_whenTheHubLosesIt_thenItIsLost() {
+    String onDevices = "{collection: Reading, evictAfter: 10s}";
+    var fleet = new SimulatedFleet(1, YAML.formatted("{name: hub-a}", onDevices), true);
+    SimulatedMember device = fleet.join("pump", "device", Map.of());
+    var copy = fleet.hub.disk().copy();
+    DocId young = create(device, "young");
+    fleet.await("it is evicted", () -> readings(device).isEmpty());
+    SimulatedFleet.apply(fleet.hub, YAML.formatted("{name: hub-a}", EXPIRY + ", " + onDevices));
+    fleet.run(Duration.ofMinutes(1));
+
+    restore(fleet, copy);
+
+    assertThat(device.replication().account().entries())
+        .flatExtracting(AccountEntry::samples)
+        .containsExactly(young.text());
+  }
+
+  @Test
   void givenADeviceThatKeepsDocumentsLongerThanItsHub_thenItNeitherSendsThemAgainNorKeepsThem() {
     var fleet =
         new SimulatedFleet(

@@ -17,6 +17,11 @@ public final class HubExpiry {
   /** The number of dated log positions within one age. */
   private static final int DATES = 32;
 
+  /** Without an age, a position is dated daily, because a rule can come after the evictions. */
+  private static final long DAY = 86_400;
+
+  private static final int DATES_MAX = 400;
+
   private long age;
 
   /** The time up to which documents have expired under earlier ages. */
@@ -68,13 +73,15 @@ public final class HubExpiry {
   public boolean date(long seq, long time, long now) {
     long until = until(now);
     boolean isNeeded =
-        until > 0
-            && time > until
+        time > until
             && (dates.higherKey(until) == null
-                || (age > 0 && time > dates.lastKey() + age / DATES));
+                || time > dates.lastKey() + (age == 0 ? DAY : age / DATES));
     if (isNeeded) {
       dates.headMap(until).clear();
       dates.put(time, seq);
+      if (dates.size() > DATES_MAX) {
+        dates.pollFirstEntry();
+      }
     }
     return isNeeded;
   }
