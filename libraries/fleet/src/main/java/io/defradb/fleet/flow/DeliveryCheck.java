@@ -78,14 +78,18 @@ final class DeliveryCheck {
    */
   void start() {
     long end = services.database().read(transaction -> transaction.log().newestSeq());
+    UndoneErasures undone = database.read(UndoneErasures::read);
     scope.after(
-        client.check(new PullRequest.Check(load().position(), List.of())),
+        client.check(new PullRequest.Check(load().position(), undone.heads())),
         result -> {
           HubRecord last = load();
           if (!result.hasPosition() || !result.instance().equals(last.instance())) {
             long confirmed = result.hasPosition() ? last.confirmed() : 0;
             new HubRecord(result.instance(), result.position(), confirmed, confirmed, end)
                 .store(database, hub);
+            if (!result.mayHaveErased()) {
+              undone.resolve(database);
+            }
           }
           checkNext();
         });

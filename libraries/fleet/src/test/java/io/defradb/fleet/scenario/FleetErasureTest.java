@@ -137,6 +137,32 @@ class FleetErasureTest {
         .containsExactly(AccountEntry.of(Reason.ERASED, "Badge", 1, List.of(badge)));
   }
 
+  @Test
+  void givenAWriteThatAnErasureHasDiscarded_whenARestoreUndoesTheErasure_thenItIsNotLost() {
+    List.of(otherHub, north).forEach(SimulatedMember::kill);
+    SimulatedDisk.Copy backup = hub.disk().copy();
+    erase(hub);
+    fleet.await("it is erased", () -> count(hub) == 0);
+    north.start();
+    north.replica().update("Customer", ann, "{\"visits\":1}");
+    for (int i = 0; i < 60_000 && north.replication().account().entries().isEmpty(); i++) {
+      fleet.run(Duration.ofMillis(1));
+    }
+    assertThat(north.replication().account().entries())
+        .containsExactly(AccountEntry.of(Reason.ERASED, "Customer", 1, List.of(ann)));
+    assertThat(north.erasures().list("", 1)).as("the order has not arrived").isEmpty();
+
+    hub.kill();
+    hub.disk().restore(backup);
+    hub.start();
+
+    fleet.run(Duration.ofMinutes(2));
+    assertThat(north.replication().account().entries()).isEmpty();
+    assertThat(hub.replica().state().get("Customer"))
+        .isEqualTo(north.replica().state().get("Customer"))
+        .hasSize(1);
+  }
+
   private void addBadges() {
     addBadges("");
   }
