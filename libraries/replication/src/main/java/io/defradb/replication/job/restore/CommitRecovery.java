@@ -87,6 +87,7 @@ public final class CommitRecovery implements ConnectionListener {
             lost -> InheritedLosses.record(database, flows, lost));
       }
     }
+    // A node without any target has no recovery whose start it would have to remember.
     if (!database.read(replicators::awaitedPeers).isEmpty()) {
       deletions.begin();
     }
@@ -121,7 +122,11 @@ public final class CommitRecovery implements ConnectionListener {
     return target == null || target.state.isAwaited();
   }
 
-  /** Returns whether the write at a log position may equal one that a restore has removed. */
+  /**
+   * Returns whether the write at a log position may equal a write that a restore has removed. A
+   * peer that has deleted its document then knows the commit, which does not prove that this write
+   * was delivered before the deletion.
+   */
   public boolean mayRepeatLost(long seq) {
     return deletions.mayRepeatLost(seq);
   }

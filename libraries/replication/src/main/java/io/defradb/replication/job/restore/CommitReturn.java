@@ -164,7 +164,10 @@ public record CommitReturn(
     return catalog.isRemoved(collectionId) && catalog.removedUpTo().containsKey(collectionId);
   }
 
-  /** Returns whether a lost commit has come back in another way, such as a subscription. */
+  /**
+   * Returns whether a lost commit has come back in another way, such as a subscription, or before a
+   * kill. An entry of the kind RETURN only brings an evicted document back.
+   */
   private boolean hasReturned(
       LogEntry entry, PeerId peer, SentCommit commit, Transaction transaction) {
     return entry.kind() != LogEntry.Kind.RETURN

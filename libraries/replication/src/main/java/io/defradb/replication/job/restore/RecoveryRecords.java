@@ -41,7 +41,7 @@ record RecoveryRecords(LocalState local) {
     return TARGETS.get(local, key(peer, scope)).orElse(Bytes.EMPTY);
   }
 
-  /** Sets the position in a target's log, and removes those of former scopes. */
+  /** Sets the position in a target's log, and removes those for former sets of predecessors. */
   void setPosition(PeerId peer, RecoveryState.Scope scope, Bytes position) {
     TARGETS.startingWith(Codec.UTF8, peer + "/").clear(local);
     TARGETS.put(local, key(peer, scope), position);

@@ -30,7 +30,9 @@ final class RecoveryState {
     LISTING,
     /** The peer cannot list them, so its heads are searched while it is connected. */
     SEARCHING,
-    /** This node has them all, and only keeps its position in the peer's log current. */
+    /**
+     * This node has all that it may fetch, and only keeps its position in the peer's log current.
+     */
     RECOVERED
   }
 
@@ -123,7 +125,8 @@ final class RecoveryState {
   }
 
   /**
-   * A failure also ends the wait, unless the peer is gone: only an eviction may remove its cause.
+   * A failure also ends the wait, because only an eviction may remove its cause. With {@code
+   * isPeerGone}, the wait continues until the peer is back.
    */
   synchronized void fetchEnded(boolean isPeerGone) {
     isAwaited = isPeerGone;

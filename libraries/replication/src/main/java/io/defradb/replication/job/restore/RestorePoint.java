@@ -21,7 +21,7 @@ import java.time.Instant;
 record RestorePoint(String feedId, long seq, boolean isRenewed, Instant lastStart) {
   /**
    * Returns the log position of the point for a node that asks the targets of its replicators for
-   * lost commits. Its starts count until a target has returned them all.
+   * lost commits. Its starts count until the recovery from a target has ended.
    *
    * @param startSeq the end of the log when the node started
    */

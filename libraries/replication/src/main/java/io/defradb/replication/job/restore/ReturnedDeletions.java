@@ -57,7 +57,7 @@ final class ReturnedDeletions {
     }
   }
 
-  /** Deletes the stored start, because a peer has returned all that was lost. */
+  /** Deletes the stored start, because the recovery from a target has ended. */
   synchronized void end() {
     if (!hasEnded) {
       hasEnded = write(RecoveryRecords::removeFirstStart);

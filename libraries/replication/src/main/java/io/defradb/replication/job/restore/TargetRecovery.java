@@ -169,6 +169,9 @@ final class TargetRecovery {
     return end.position();
   }
 
+  /**
+   * Reads what this node has delivered to the peer, and for a first target also what it has signed.
+   */
   private CompletionStage<Boolean> readList(Bytes end) {
     // Another target can end the recovery, and then only this list reveals a repeated creation.
     if (!state.listsEarlierRunsOnly() || node.hasOneTarget.getAsBoolean()) {
@@ -254,6 +257,10 @@ final class TargetRecovery {
         });
   }
 
+  /**
+   * Moves the position to the end, after a replacing device has read what its predecessors have
+   * added.
+   */
   private CompletionStage<Void> advance(SentPage end) {
     Bytes stored = position();
     RecoveryState.Advance next = state.reached(scopeOf(end), end.position().equals(stored));

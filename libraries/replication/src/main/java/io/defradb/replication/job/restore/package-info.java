@@ -1,6 +1,7 @@
 /**
  * Gets back the commits that a node has made and no longer has, and makes its later writes win
- * against them. Must not fetch other commits than those that it has written or delivered.
+ * against them. It fetches only documents that this node, or a device that it replaces, has written
+ * or delivered.
  *
  * <p>A node loses its commits by a restore, a truncation, a drop or the expiry of markers, and a
  * new device lacks those of the device that it replaces. If it then writes such a document, its
@@ -21,7 +22,29 @@
  *       writes that cannot be repeated.
  * </ol>
  *
- * <p>{@code RecoveryRecords} has everything that these classes store.
+ * <p><b>Local writes are accepted throughout.</b> Pushes wait for up to three seconds. The node's
+ * own checks, and the eviction of a document whose write may have to be repeated, wait while a
+ * target has not been asked, or while its commits are being fetched.
+ *
+ * <p><b>The recovery of the node ends with that of its first target,</b> because another target may
+ * be away for good. The other targets are still asked, and their commits are fetched and judged.
+ * The search of a target that cannot list ends after one pass, because it can never prove that it
+ * has found everything.
+ *
+ * <p><b>A kill repeats work, and skips none.</b> The phases are in memory. {@code RecoveryRecords}
+ * has the positions, and a position passes a commit only after the second and third step. A commit
+ * that was fetched before the kill is therefore listed and judged again.
+ *
+ * <p>No status shows the progress. The log names the number of fetched documents, and these notices
+ * report what could not be repaired:
+ *
+ * <ul>
+ *   <li>{@code DELETED_ID}, {@code DELETED_DOCUMENT} and {@code REPLACED_DEVICE} are losses. They
+ *       end when their cause is gone, or when an operator acknowledges them.
+ *   <li>{@code LOST_COMMIT}, {@code LOST_WRITE} and {@code KEY_UNCHECKED} end a day after their
+ *       last document, or earlier by their {@code Cure}, such as a new write of the field.
+ *   <li>{@code KEY_FORGOTTEN} stays until an operator acknowledges it.
+ * </ul>
  *
  * <p>The package relies on these rules and terms:
  *
@@ -33,16 +56,23 @@
  *   <li>A <i>target</i> is a peer to which this node pushes. The targets of a device are its hubs,
  *       and those of a hub are the other hubs. A commit is <i>relayed</i> if the target has it from
  *       another node than its author.
- *   <li>A restored hub needs no search. Its members notice that its log lacks a position that it
+ *   <li>A <i>fleet</i> consists of <i>members</i>, which are hubs and devices. A <i>flow</i>
+ *       selects the documents that a device sends or receives, and a <i>departure</i> is a change
+ *       that takes a document out of a flow. A <i>check</i> compares the heads of two members.
+ *   <li>A restored hub does not ask its devices. They notice that its log lacks a position that it
  *       had confirmed, and push their commits again. Their checks also return the hub's own
  *       commits.
  *   <li>A declared <i>key</i> determines a DocID. A key that is created again starts a second
  *       history of the same document. Encryption keys are unrelated.
  *   <li>An <i>eviction</i> removes a document from this node, and leaves a <i>marker</i> with its
  *       heads until that expires. A <i>cut</i> removes old commits, for which a <i>summary</i> then
- *       stands. A <i>truncation</i> removes all documents of a collection, without markers.
- *   <li>To <i>report</i> a write is to store a {@code Notice}. The node's account and the status of
- *       its fleet show it, and the notice states when it ends.
+ *       stands. A <i>truncation</i> removes all documents of a collection, without markers. A
+ *       <i>keeper</i> is a peer that confirms a document before its eviction.
+ *   <li>The <i>feed</i> is the node's log as its consumers see it. The restore of a backup
+ *       <i>renews</i> it, that is, gives it a new ID.
+ *   <li>To <i>report</i> a write is to store a {@code Notice}. The status of the fleet shows it. So
+ *       does the node's <i>account</i>, which lists its pending, withheld and lost writes, or else
+ *       its list of problems.
  * </ul>
  */
 @NullMarked
