@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   SEARCHING ── peer identified ──► LISTING ── all commits have returned ──► RECOVERED
  *       ▲                             │   ▲                                      │
- *       └─── the peer cannot list ────┘   └── other scope, or a failed fetch ────┘
+ *       └─── the peer cannot list ────┘   └── other scope, or a partial fetch ───┘
  * </pre>
  */
 final class RecoveryState {

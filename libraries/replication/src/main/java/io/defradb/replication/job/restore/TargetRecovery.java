@@ -170,7 +170,8 @@ final class TargetRecovery {
   }
 
   /**
-   * Reads what this node has delivered to the peer, and for a first target also what it has signed.
+   * Reads what this node has delivered to the peer, and with {@link #isFirst} also what it has
+   * signed.
    */
   private CompletionStage<Boolean> readList(Bytes end) {
     // Another target can end the recovery, and then only this list reveals a repeated creation.

@@ -26,23 +26,24 @@
  * own checks, and the eviction of a document whose write may have to be repeated, wait while a
  * target has not been asked, or while its commits are being fetched.
  *
- * <p><b>The recovery of the node ends with that of its first target,</b> because another target may
- * be away for good. The other targets are still asked, and their commits are fetched and judged.
- * The search of a target that cannot list ends after one pass, because it can never prove that it
- * has found everything.
+ * <p><b>The recovery of the node ends with that of any target,</b> because another target may be
+ * away for good. The other targets are still asked, and their commits are fetched and judged. A
+ * target that cannot list ends it with the first batch of its search, because a search can never
+ * prove that it has found everything. The search itself continues at each poll.
  *
- * <p><b>A kill repeats work, and skips none.</b> The phases are in memory. {@code RecoveryRecords}
- * has the positions, and a position passes a commit only after the second and third step. A commit
- * that was fetched before the kill is therefore listed and judged again.
+ * <p><b>A kill only repeats work.</b> The phases are in memory. {@code RecoveryRecords} has the
+ * positions, and a position passes a commit only after it has been judged, or reported as
+ * unobtainable. A commit that was fetched before the kill is therefore listed and judged again.
  *
- * <p>No status shows the progress. The log names the number of fetched documents, and these notices
- * report what could not be repaired:
+ * <p>No status shows the progress. The log names the number of fetched documents, and these
+ * notices, which {@code defradb fleet status} shows, report what could not be repaired:
  *
  * <ul>
  *   <li>{@code DELETED_ID}, {@code DELETED_DOCUMENT} and {@code REPLACED_DEVICE} are losses. They
  *       end when their cause is gone, or when an operator acknowledges them.
  *   <li>{@code LOST_COMMIT}, {@code LOST_WRITE} and {@code KEY_UNCHECKED} end a day after their
- *       last document, or earlier by their {@code Cure}, such as a new write of the field.
+ *       last document, because nothing has to be done. A hub's {@code LOST_WRITE} also ends with a
+ *       new write of the field, which is its {@code Cure}.
  *   <li>{@code KEY_FORGOTTEN} stays until an operator acknowledges it.
  * </ul>
  *
@@ -55,7 +56,7 @@
  *       a lost commit, whose lost successors then replace it without a conflict.
  *   <li>A <i>target</i> is a peer to which this node pushes. The targets of a device are its hubs,
  *       and those of a hub are the other hubs. A commit is <i>relayed</i> if the target has it from
- *       another node than its author.
+ *       another node than its author, and <i>delivered</i> by the node that has pushed it there.
  *   <li>A <i>fleet</i> consists of <i>members</i>, which are hubs and devices. A <i>flow</i>
  *       selects the documents that a device sends or receives, and a <i>departure</i> is a change
  *       that takes a document out of a flow. A <i>check</i> compares the heads of two members.
@@ -63,11 +64,13 @@
  *       had confirmed, and push their commits again. Their checks also return the hub's own
  *       commits.
  *   <li>A declared <i>key</i> determines a DocID. A key that is created again starts a second
- *       history of the same document. Encryption keys are unrelated.
+ *       history of the same document. Encryption keys are unrelated. With the policy
+ *       <i>write-once</i>, the operator promises that no key is written again.
  *   <li>An <i>eviction</i> removes a document from this node, and leaves a <i>marker</i> with its
  *       heads until that expires. A <i>cut</i> removes old commits, for which a <i>summary</i> then
- *       stands. A <i>truncation</i> removes all documents of a collection, without markers. A
- *       <i>keeper</i> is a peer that confirms a document before its eviction.
+ *       stands. A <i>truncation</i> removes all documents of a collection, without markers, and a
+ *       <i>drop</i> also removes its type. A <i>keeper</i> is a peer that confirms a document
+ *       before its eviction.
  *   <li>The <i>feed</i> is the node's log as its consumers see it. The restore of a backup
  *       <i>renews</i> it, that is, gives it a new ID.
  *   <li>To <i>report</i> a write is to store a {@code Notice}. The status of the fleet shows it. So
