@@ -481,6 +481,17 @@ class WholeSystemTest {
   }
 
   @Test
+  void givenAnUpdateOfAnUnknownVersion_whenItsDocumentIsErased_thenNoIndexOfAnotherTypeNamesIt() {
+    Simulation.Result result =
+        Simulation.run(
+            981145,
+            Catalog.parse(
+                "writes,protected_documents,several_hubs,joins,new_fields,evictions,aged_devices,cuts,erasures,kills,partitions,dead_hubs,reinstallations"));
+
+    assertThat(result.failure()).isNull();
+  }
+
+  @Test
   void givenANewHubWithoutTheFilteredType_whenASnapshotContinuesThere_thenTheTaskSurvives() {
     Simulation.Result result =
         Simulation.run(

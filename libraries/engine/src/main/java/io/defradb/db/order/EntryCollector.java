@@ -83,6 +83,12 @@ final class EntryCollector {
       byte[] key,
       LogEntry entry,
       LogReader.Images images) {
+    byte[] record = snapshot.get(ColumnFamilies.STATE, key);
+    if (record == null) {
+      // The commit of an unknown version can belong to another collection. A removal would put its
+      // DocID and values into these orders, which its erasure does not reach.
+      return true;
+    }
     Map<String, Bytes> before = null;
     if (entry.op() != LogEntry.Op.CREATE) {
       Optional<LogImage> image = images.find(entry.seq());
@@ -92,7 +98,7 @@ final class EntryCollector {
       before = image.get().before();
     }
     bytes += KEY_BYTES;
-    add(orders, key, snapshot.get(ColumnFamilies.STATE, key), before);
+    add(orders, key, record, before);
     return true;
   }
 
@@ -100,7 +106,7 @@ final class EntryCollector {
   private void add(
       List<OrderUpdate<OrderDefinition>> orders,
       byte[] key,
-      byte @Nullable [] record,
+      byte[] record,
       @Nullable Map<String, Bytes> before) {
     check.run();
     for (OrderUpdate<OrderDefinition> order : orders) {
