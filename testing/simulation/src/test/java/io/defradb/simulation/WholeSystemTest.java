@@ -492,6 +492,17 @@ class WholeSystemTest {
   }
 
   @Test
+  void givenAWithheldWriteThatTheHubHas_whenItsDeviceIsRevoked_thenNoLossIsReported() {
+    Simulation.Result result =
+        Simulation.run(
+            991284,
+            Catalog.parse(
+                "writes,used_documents,filters,moves,protected_fields,several_hubs,new_fields,narrower_flows,one_accident,partitions,slow_links,revocations"));
+
+    assertThat(result.failure()).isNull();
+  }
+
+  @Test
   void givenANewHubWithoutTheFilteredType_whenASnapshotContinuesThere_thenTheTaskSurvives() {
     Simulation.Result result =
         Simulation.run(

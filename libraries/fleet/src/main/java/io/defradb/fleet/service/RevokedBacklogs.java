@@ -50,7 +50,21 @@ record RevokedBacklogs(FleetMember member, FleetState state) {
     Predicate<PendingDocuments> isGone = goneBacklogs(revoked, report);
     List<PendingDocuments> backlog = hasBacklog ? backlog(revoked, report) : List.of();
     long total = hasBacklog ? report.backlog() : 0;
-    return store -> recordLoss(report.account(), backlog, total, isGone, store);
+    List<NewestCommit> arrived = arrived(report);
+    return store -> recordLoss(report.account(), backlog, total, isGone, arrived, store);
+  }
+
+  /**
+   * Returns the reported commits that this hub has. A member also calls a write withheld if its
+   * flow has ended before the acknowledgement of its push arrived.
+   */
+  private List<NewestCommit> arrived(MemberReport report) {
+    ReportMark mark = Optional.ofNullable(report.account()).map(MemberAccount::mark).orElse(null);
+    if (mark == null) {
+      return List.of();
+    }
+    List<NewestCommit> absent = RestoredAccount.absent(mark, member.links.database());
+    return mark.commits().stream().filter(it -> !absent.contains(it)).toList();
   }
 
   /**
@@ -105,6 +119,7 @@ record RevokedBacklogs(FleetMember member, FleetState state) {
       List<PendingDocuments> backlog,
       long total,
       Predicate<PendingDocuments> isGone,
+      List<NewestCommit> arrived,
       NoticeStore store) {
     long unnamed = total;
     if (account != null) {
@@ -117,8 +132,16 @@ record RevokedBacklogs(FleetMember member, FleetState state) {
       }
       for (AccountEntry entry : account.entries()) {
         if (entry.state() == AccountEntry.State.WITHHELD) {
-          List<DocId> samples = entry.samples().stream().map(DocId::new).toList();
-          store.add(Notice.REVOKED_BACKLOG, entry.collection(), entry.count(), samples);
+          List<DocId> kept =
+              arrived.stream()
+                  .filter(it -> it.reason().equals(entry.reason()))
+                  .filter(it -> it.collection().equals(entry.collection()))
+                  .map(NewestCommit::docId)
+                  .toList();
+          List<DocId> samples =
+              entry.samples().stream().map(DocId::new).filter(it -> !kept.contains(it)).toList();
+          store.add(
+              Notice.REVOKED_BACKLOG, entry.collection(), entry.count() - kept.size(), samples);
           unnamed -= entry.isUnconfirmed() ? entry.count() : 0;
         }
       }
