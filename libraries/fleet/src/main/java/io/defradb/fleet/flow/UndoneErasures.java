@@ -39,17 +39,15 @@ record UndoneErasures(List<Candidate> candidates) {
     return candidates.stream().map(Candidate::head).toList();
   }
 
-  /** Ends the reports of the losses. Call it if the hub cannot have erased the documents. */
+  /** Ends the reports of the documents that are still stored. Call it if the hub has no order. */
   void resolve(Database database) {
-    if (!candidates.isEmpty()) {
-      ConflictRetry.OWN.commit(
-          database,
-          transaction ->
-              candidates.stream()
-                  .filter(it -> transaction.commits().entry(it.head).isPresent())
-                  .forEach(it ->
-                      new NoticeStore(transaction)
-                          .resolve(Notice.ERASED, it.collection, List.of(it.docId))));
-    }
+    ConflictRetry.OWN.commit(
+        database,
+        transaction ->
+            candidates.stream()
+                .filter(it -> transaction.commits().entry(it.head).isPresent())
+                .forEach(it ->
+                    new NoticeStore(transaction)
+                        .resolve(Notice.ERASED, it.collection, List.of(it.docId))));
   }
 }
