@@ -47,10 +47,10 @@ record RevokedBacklogs(FleetMember member, FleetState state) {
         Reporter.isStalled(report)
             || (!state.isHub(revoked.peer())
                 && member.membership.presences(state, revoked.peer()).isEmpty());
-    Predicate<PendingDocuments> isGone = goneBacklogs(revoked, report);
+    List<NewestCommit> arrived = arrived(report);
+    Predicate<PendingDocuments> isGone = goneBacklogs(revoked, report, arrived);
     List<PendingDocuments> backlog = hasBacklog ? backlog(revoked, report) : List.of();
     long total = hasBacklog ? report.backlog() : 0;
-    List<NewestCommit> arrived = arrived(report);
     return store -> recordLoss(report.account(), backlog, total, isGone, arrived, store);
   }
 
@@ -100,15 +100,16 @@ record RevokedBacklogs(FleetMember member, FleetState state) {
    * Returns the test for the parts of a backlog that no other member sends. Only the member's own
    * writes count, unless this hub has received the newest of them since the report.
    */
-  private Predicate<PendingDocuments> goneBacklogs(Member revoked, MemberReport report) {
+  private Predicate<PendingDocuments> goneBacklogs(
+      Member revoked, MemberReport report, List<NewestCommit> arrived) {
     ReportMark mark = Optional.ofNullable(report.account()).map(MemberAccount::mark).orElse(null);
     if (mark == null
         || (state.isHub(revoked.peer()) && !state.description().orElseThrow().peers().isEmpty())) {
       return part -> true;
     }
     Set<String> absent =
-        RestoredAccount.absent(mark, member.links.database()).stream()
-            .filter(it -> it.reason().equals(NewestCommit.PENDING))
+        mark.commits().stream()
+            .filter(it -> it.reason().equals(NewestCommit.PENDING) && !arrived.contains(it))
             .map(NewestCommit::collection)
             .collect(Collectors.toSet());
     return part -> absent.contains(part.collection()) || isLarge(revoked, part);
@@ -166,7 +167,7 @@ record RevokedBacklogs(FleetMember member, FleetState state) {
               : null;
       MemberAccount account = report == null ? null : report.account();
       if (report != null && account != null) {
-        Predicate<PendingDocuments> isGone = goneBacklogs(revoked, report);
+        Predicate<PendingDocuments> isGone = goneBacklogs(revoked, report, arrived(report));
         for (PendingDocuments part : backlog(revoked, report)) {
           if (isGone.test(part)) {
             lost.add(part.sample().text());
