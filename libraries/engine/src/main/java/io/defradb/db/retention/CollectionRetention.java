@@ -59,6 +59,10 @@ final class CollectionRetention {
   private volatile boolean isKeeperForgetting;
   private String reason = "";
   private boolean hasBegun;
+
+  /** Without a long history, a size limit saves the pass of {@link Rule#HISTORY}. */
+  private boolean hasLongHistory;
+
   private boolean hasRoom;
   private boolean isLoggedAsFull;
 
@@ -165,6 +169,7 @@ final class CollectionRetention {
       long excess = rule.excess(policy, sizes.get(collection));
       if (excess == 0
           || !pass.isDue(round)
+          || (rule == Rule.HISTORY && !hasLongHistory && !Rule.boundsHistory(policy))
           || (rule == Rule.HANDOVER && !isKeeperForgetting)
           || (rule == Rule.PROMISE && (isKeeperForgetting || !promising.isDue(round)))) {
         return false;
@@ -178,6 +183,7 @@ final class CollectionRetention {
     requests.remove(rule);
     request.approved.join();
     Selection selection = request.selection;
+    hasLongHistory |= selection.hasLongHistory;
     Execution done;
     try {
       done =

@@ -13,7 +13,10 @@ enum Rule {
   SIZE,
   /** Does the same without a confirmation, at the limit. */
   DROP,
-  /** Cuts histories. */
+  /**
+   * Cuts histories. Under a size limit it also does so without a setting, because a cut needs the
+   * keepers, and would come too late in an outage.
+   */
   HISTORY,
   /**
    * Records the confirmations of a keeper that may have forgotten the documents when this node
@@ -26,6 +29,7 @@ enum Rule {
   /** A collection stays above this share of its limit only if nothing can be evicted. */
   static final double STUCK_FROM = 0.85;
 
+  private static final double CUTTING_FROM = 0.15;
   private static final double DROPPING_FROM = 0.9;
   private static final double STEP = 0.05;
 
@@ -42,10 +46,17 @@ enum Rule {
           policy.options().contains(RetentionPolicy.Option.DROP_UNCONFIRMED)
               ? above(DROPPING_FROM, max, sizeBytes)
               : 0;
-      case HISTORY -> policy.keepCommits() > 0 || policy.keepFor() != null ? Long.MAX_VALUE : 0;
+      case HISTORY ->
+          boundsHistory(policy)
+              ? Long.MAX_VALUE
+              : policy.keepers().isEmpty() ? 0 : above(CUTTING_FROM, max, sizeBytes);
       case PROMISE -> max > 0 && !policy.keepers().isEmpty() ? Long.MAX_VALUE : 0;
       case HANDOVER -> policy.evicts() && !policy.keepers().isEmpty() ? Long.MAX_VALUE : 0;
     };
+  }
+
+  static boolean boundsHistory(RetentionPolicy policy) {
+    return policy.keepCommits() > 0 || policy.keepFor() != null;
   }
 
   /** Returns whether this rule only records confirmations. */

@@ -72,6 +72,9 @@ final class Selection {
   /** Whether a keeper lacks a document that it has promised. */
   boolean isPromiseBroken;
 
+  /** Whether an examined document has more commits than a size limit leaves to it. */
+  boolean hasLongHistory;
+
   /** The last entry that was examined. */
   long end;
 
@@ -171,6 +174,7 @@ final class Selection {
     Tip tip =
         tips.computeIfAbsent(docId, any -> transaction.commits().tip(collection, docId))
             .orElse(null);
+    hasLongHistory |= tip != null && tip.height() > KEPT_COMMITS;
     if (tip == null) {
       if (!record.hasBlocks()) {
         leftovers.add(entry.seq());
@@ -181,7 +185,9 @@ final class Selection {
       examineDocument(entry, docId, tip, Footprint.of(record, null).total());
     } else if (cuts() && isRemovable(entry)) {
       int kept =
-          rule == Rule.HISTORY || policy.keepCommits() > 0 ? policy.keepCommits() : KEPT_COMMITS;
+          policy.keepCommits() > 0 || (rule == Rule.HISTORY && policy.keepFor() != null)
+              ? policy.keepCommits()
+              : KEPT_COMMITS;
       boolean isRecent = entry.seq() == tip.seq() || entry.height() > tip.height() - kept;
       List<String> counters = floatCounters(entry);
       if (!counters.isEmpty()) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.defradb.acp.Principal;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.policy.RetentionPolicy;
+import io.defradb.document.DocId;
 import io.defradb.libp2p.transport.memory.MemoryNetwork;
 import io.defradb.replication.testing.RetentionNodes;
 import io.defradb.replication.testing.SimulatedNode;
@@ -78,6 +79,36 @@ class OldDeviceTest extends RetentionNodes {
 
     assertThat(readings(second)).hasSize(written);
     assertThat(room()).isGreaterThan(85);
+  }
+
+  @Test
+  void givenADocumentThatChangesOften_thenItsHistoryLeavesMostOfTheLimitForAnOutage() {
+    edge.retention().set(READING, maxSize());
+    DocId state = create(edge, "state");
+    hub.kill();
+    int asNew = update(state, 10_000);
+    hub.start();
+    run(120);
+    assertThat(update(state, 2 * asNew)).isEqualTo(2 * asNew);
+    run(120);
+
+    hub.kill();
+    assertThat(update(state, 10_000)).isGreaterThan(asNew * 80 / 100);
+    hub.start();
+    run(120);
+
+    assertThat(readings(hub)).isEqualTo(readings(edge));
+    assertThat(edge.replication().account().entries()).isEmpty();
+  }
+
+  /** Changes a document until the collection is full, and returns the number of changes. */
+  private int update(DocId docId, int max) {
+    int count = 0;
+    while (count < max && edge.retention().summaries().get(0).fullCause().isEmpty()) {
+      edge.replica().update(READING, docId, "{\"note\":\"" + written++ + "\"}");
+      run(++count % 10 == 0 ? 1 : 0);
+    }
+    return count;
   }
 
   private int room() {
