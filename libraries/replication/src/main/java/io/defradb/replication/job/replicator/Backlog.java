@@ -46,7 +46,7 @@ public final class Backlog {
   private static final int COUNTED_MAX = 10_000;
   private static final int DATED_MAX = 256;
   private static final int SHORT = 64;
-  private static final int LEFT_OUT_SAMPLE = 2_000;
+  private static final int SAMPLE = 2_000;
 
   private final Transaction transaction;
   private final @Nullable PeerId peer;
@@ -361,7 +361,7 @@ public final class Backlog {
     long count = transaction.log().newestSeq() - state.cursor() + unconfirmed.failed().count();
     for (Map.Entry<String, String> rest : state.backfill().entrySet()) {
       count +=
-          DocumentSample.after(transaction, rest.getKey(), rest.getValue(), COUNTED_MAX)
+          DocumentSample.after(transaction, rest.getKey(), rest.getValue(), SAMPLE)
               .filter(docId -> selects(docId, Occasion.EXISTING))
               .estimate();
     }
@@ -435,7 +435,7 @@ public final class Backlog {
       CollectionVersion collection = transaction.catalog().activeById(id).orElse(null);
       if (collection != null && (state.isFiltered(id) || isGuarded(collection))) {
         DocumentSample sample =
-            DocumentSample.after(transaction, id, "", LEFT_OUT_SAMPLE)
+            DocumentSample.after(transaction, id, "", SAMPLE)
                 .filter(docId -> !selects(docId, Occasion.CHANGED) || isHidden(collection, docId));
         List<String> docIds =
             sample.docIds().stream().limit(AccountEntry.SAMPLES_MAX).map(DocId::text).toList();
