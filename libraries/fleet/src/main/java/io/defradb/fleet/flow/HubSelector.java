@@ -1,5 +1,6 @@
 package io.defradb.fleet.flow;
 
+import io.defradb.db.Database;
 import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -36,6 +37,9 @@ final class HubSelector {
 
   /** A session that has lasted this long resets the backoff. */
   private static final Duration STABLE = Duration.ofSeconds(10);
+
+  /** With fewer confirmed log entries, a device can give a new hub its history at once. */
+  private static final int HISTORY_MIN = 1_000;
 
   private final FlowContext context;
   private final RetryTimer rounds;
@@ -127,11 +131,24 @@ final class HubSelector {
   private void returnWhenDue(int current) {
     if (current > 0) {
       if (returns.left().isZero()) {
-        hubs.subList(0, current).forEach(this::dial);
+        hubs.subList(0, current).stream()
+            .filter(it -> !isBeingFilled(it, hubs.get(current)))
+            .forEach(this::dial);
         returns.backOff();
       }
       timer = scope.schedule(returns.left(), this::select);
     }
+  }
+
+  /**
+   * Returns whether a hub is not known to have any of this device's commits. It could not apply the
+   * next changes of its documents yet. The hub in use reports the other hub's copy with a later
+   * {@link Confirmations confirmation}.
+   */
+  private boolean isBeingFilled(PeerAddresses hub, PeerAddresses used) {
+    Database database = context.services().database();
+    return HubRecord.load(database, hub.id()).confirmed() == 0
+        && HubRecord.load(database, used.id()).confirmed() >= HISTORY_MIN;
   }
 
   /** Connects and awaits a first response. Returns false if the hub is in use or being dialled. */

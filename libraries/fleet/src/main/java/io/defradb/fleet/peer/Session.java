@@ -29,7 +29,7 @@ final class Session {
   volatile @Nullable Signed<Certificate> certificate;
 
   private final long instance;
-  private final Instant since;
+  private volatile Instant since;
   private volatile Instant heard;
   private Inventory remote;
   private Inventory told;
@@ -95,6 +95,10 @@ final class Session {
     remote = inventory;
     remoteVersion = Math.max(remoteVersion, version);
     heard = now;
+    if (now.isBefore(
+        since)) { // the clock was set back, and all reports would seem older than the session
+      since = now;
+    }
   }
 
   /** Notes what a response has reported to the peer. */

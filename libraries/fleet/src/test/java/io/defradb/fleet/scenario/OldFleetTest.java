@@ -14,6 +14,8 @@ import io.defradb.replication.testing.SimulatedDisk;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -274,6 +276,57 @@ class OldFleetTest {
     assertThat(readings(fleet.hub)).hasSize(1);
     fleet.run(Duration.ofMinutes(10));
     assertThat(readings(fleet.hub)).isEmpty();
+  }
+
+  @Test
+  void givenAHubWhoseClockIsSetBack_thenItsConnectedDeviceStaysOk() {
+    var fleet = new SimulatedFleet(1, YAML.formatted("{name: hub-a}", ""), true);
+    fleet.hub.setClockOffset(Duration.ofHours(2));
+    SimulatedMember device = fleet.join("pump", "device", Map.of());
+    fleet.awaitState(fleet.hub, "pump", MemberStatus.State.OK);
+
+    fleet.hub.setClockOffset(Duration.ZERO);
+    create(device, "later");
+    fleet.run(Duration.ofMinutes(6));
+
+    assertThat(SimulatedFleet.find(fleet.hub, "pump").orElseThrow().state())
+        .isEqualTo(MemberStatus.State.OK);
+  }
+
+  @Test
+  void givenANewHub_thenOldDevicesMoveToItOnlyWhenItHasTheirReadings() {
+    var fleet = new SimulatedFleet(1, YAML.formatted("{name: hub-a}, {name: hub-b}", ""), true);
+    List<SimulatedMember> devices =
+        Stream.of("d1", "d2", "d3").map(it -> fleet.join(it, "device", Map.of())).toList();
+    for (int i = 0; i < 1_000; i++) {
+      for (SimulatedMember device : devices) {
+        create(device, device.name() + i);
+      }
+    }
+    fleet.run(Duration.ofMinutes(15));
+    Supplier<List<String>> used =
+        () ->
+            devices.stream()
+                .map(it -> SimulatedFleet.find(it, it.name()).orElseThrow().hub())
+                .toList();
+
+    fleet.network.limitRate(20_000);
+    SimulatedMember second = fleet.joinHub("hub-b");
+    fleet.run(Duration.ofSeconds(5));
+    fleet.network.part("hub-a", "hub-b");
+    fleet.network.limitRate(Integer.MAX_VALUE);
+    assertThat(readings(second)).hasSizeLessThan(3_000);
+    fleet.run(Duration.ofMinutes(5));
+    assertThat(used.get()).containsOnly("hub-a");
+
+    fleet.network.join("hub-a", "hub-b");
+    for (int i = 0; i < 12; i++) {
+      for (SimulatedMember device : devices) {
+        create(device, device.name() + "later" + i);
+      }
+      fleet.run(Duration.ofMinutes(5));
+    }
+    assertThat(used.get()).contains("hub-b");
   }
 
   private static void requireOk(SimulatedFleet fleet) {
