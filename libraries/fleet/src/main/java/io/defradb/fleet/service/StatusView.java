@@ -98,6 +98,10 @@ record StatusView(
     Optional<RegisteredDevice.Contact> contact = membership.contact(state, peer);
     List<Presence> presences = membership.presences(state, peer);
     MemberReport report = contact.map(RegisteredDevice.Contact::report).orElse(null);
+    if (report != null && report.account() != null && state.isRevoked(peer)) {
+      // Its problems could never end. The entries of its account stay until they are acknowledged.
+      report = report.with(List.of(), List.of(), report.account());
+    }
     List<String> delays = new ArrayList<>(hubDelays);
     contact.flatMap(last -> staleness(last, presences)).ifPresent(delays::add);
     if (presences.stream().anyMatch(Presence::isCongested)) {

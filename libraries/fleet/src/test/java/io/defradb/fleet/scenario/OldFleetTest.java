@@ -3,9 +3,11 @@ package io.defradb.fleet.scenario;
 import static io.defradb.replication.testing.RetentionNodes.create;
 import static io.defradb.replication.testing.RetentionNodes.readings;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.defradb.db.account.AccountEntry;
 import io.defradb.document.DocId;
+import io.defradb.error.DefraException;
 import io.defradb.fleet.FleetCheck;
 import io.defradb.fleet.MemberStatus;
 import io.defradb.fleet.testing.SimulatedFleet;
@@ -327,6 +329,22 @@ class OldFleetTest {
       fleet.run(Duration.ofMinutes(5));
     }
     assertThat(used.get()).contains("hub-b");
+  }
+
+  @Test
+  void givenADeviceWithAProblem_whenItIsReplaced_thenTheStatusNoLongerShowsTheProblem() {
+    var fleet = new SimulatedFleet(1, YAML.formatted("{name: hub-a}", ""), true);
+    SimulatedMember device = fleet.join("pump", "device", Map.of());
+    device.disk().setFull(true);
+    assertThatThrownBy(() -> create(device, "rejected")).isInstanceOf(DefraException.class);
+    fleet.awaitState(fleet.hub, "pump", MemberStatus.State.FAILING);
+
+    fleet.replace(fleet.hub, device);
+    fleet.awaitState(fleet.hub, "pump", MemberStatus.State.OK);
+
+    assertThat(fleet.hub.fleet().status().orElseThrow().members())
+        .hasSize(3)
+        .allSatisfy(it -> assertThat(it.report().problems()).isEmpty());
   }
 
   private static void requireOk(SimulatedFleet fleet) {
