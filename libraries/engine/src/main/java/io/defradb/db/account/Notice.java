@@ -177,7 +177,7 @@ public enum Notice {
   FIELD_KIND(
       Severity.UNAPPLIED,
       End.REMEDY,
-      "The peer has a field whose kind cannot hold the value exactly, such as `Int` for 21.5. It shows null, or a rounded number. Write a value that fits, or activate a version with the right kind there."),
+      "The peer has a field whose kind cannot hold the value exactly, such as `Int` for 21.5. It shows null, or a rounded number. Activate a version with the right kind there, or write a value that fits. An `Int` field shows no value of a `Float` field, not even 22."),
   MERGE_TYPE(
       Severity.UNAPPLIED,
       End.REMEDY,
