@@ -503,6 +503,17 @@ class WholeSystemTest {
   }
 
   @Test
+  void givenARevokedHubWithABacklog_whenDevicesReturnItsWrites_thenTheLossEnds() {
+    Simulation.Result result =
+        Simulation.run(
+            1020007,
+            Catalog.parse(
+                "source,writes,keys,new_key,counters,filters,moves,several_hubs,joins,fetches,erasures,sink,one_accident,partitions,slow_links,dead_hubs,new_labels"));
+
+    assertThat(result.failure()).isNull();
+  }
+
+  @Test
   void givenANewHubWithoutTheFilteredType_whenASnapshotContinuesThere_thenTheTaskSurvives() {
     Simulation.Result result =
         Simulation.run(

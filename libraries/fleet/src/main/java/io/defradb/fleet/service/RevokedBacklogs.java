@@ -2,6 +2,7 @@ package io.defradb.fleet.service;
 
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
+import io.defradb.db.Transaction;
 import io.defradb.db.account.AccountEntry;
 import io.defradb.db.account.NewestCommit;
 import io.defradb.db.account.Notice;
@@ -151,7 +152,7 @@ record RevokedBacklogs(FleetMember member, FleetState state) {
     store.add(Notice.REVOKED_BACKLOG, "", unnamed, List.of());
   }
 
-  /** Ends the losses of devices whose backlogs have arrived since, through another hub. */
+  /** Ends the losses of members whose backlogs have arrived since, through other members. */
   void endArrived() {
     Database database = member.links.database();
     if (!database.read(it -> new NoticeStore(it).isShown(Notice.REVOKED_BACKLOG))) {
@@ -178,11 +179,40 @@ record RevokedBacklogs(FleetMember member, FleetState state) {
         account.entries().forEach(entry -> lost.addAll(entry.samples()));
       }
     }
+    member
+        .membership
+        .registry()
+        .formerHubs(state)
+        .flatMap(hub -> member.membership.report(state, hub).map(MemberReport::account).stream())
+        .forEach(account -> arrived.addAll(returnedBacklogs(account)));
     arrived.removeIf(part -> lost.contains(part.sample().text()));
     if (database.read(
         it -> arrived.stream().anyMatch(part -> isShown(part, new NoticeStore(it))))) {
       ConflictRetry.OWN.commit(
           database, it -> arrived.forEach(part -> end(part, new NoticeStore(it))));
+    }
+  }
+
+  /**
+   * Returns the parts of a former hub's backlog whose own heads are all here. Its newest write
+   * proves nothing, because each device returns only the documents of its flows.
+   */
+  private List<PendingDocuments> returnedBacklogs(MemberAccount account) {
+    ReportMark mark = account.mark();
+    if (mark == null || !state.description().orElseThrow().peers().isEmpty()) {
+      return List.of();
+    }
+    try (Transaction transaction = member.links.database().begin(true)) {
+      return mark.commits().stream()
+          .filter(it -> it.reason().equals(NewestCommit.PENDING) && !it.ownHeads().isEmpty())
+          .filter(it ->
+              it.ownHeads().stream()
+                  .allMatch(head -> transaction.commits().entry(head).isPresent()))
+          .flatMap(it ->
+              account.pending().stream()
+                  .filter(part -> part.collection().equals(it.collection()))
+                  .map(part -> new PendingDocuments(part.collection(), part.count(), it.docId())))
+          .toList();
     }
   }
 
