@@ -4,6 +4,8 @@ import io.defradb.crypto.PrivateKey;
 import io.defradb.db.merge.DeferredChanges;
 import io.defradb.db.merge.Replica;
 import io.defradb.embedded.sync.SyncProblem;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.fleet.Fleet;
 import io.defradb.fleet.hub.FleetKeys;
 import io.defradb.fleet.rollout.Rollout;
@@ -67,12 +69,19 @@ public final class SimulatedMember extends SimulatedNode {
 
   /**
    * Runs a task of the engine's maintenance, which a {@link Replica} lacks, until the process ends.
+   * As there, a task that meets a full disk is repeated.
    */
   private static void maintain(SimulatedProcess process, Runnable task) {
     process.schedule(
         MAINTENANCE_PAUSE,
         () -> {
-          task.run();
+          try {
+            task.run();
+          } catch (DefraException failure) {
+            if (failure.code() != ErrorCode.STORAGE_FULL) {
+              throw failure;
+            }
+          }
           maintain(process, task);
         });
   }
