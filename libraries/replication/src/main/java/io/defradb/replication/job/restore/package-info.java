@@ -31,9 +31,11 @@
  * target that cannot list ends it with the first batch of its search, because a search can never
  * prove that it has found everything. The search itself continues at each poll.
  *
- * <p><b>A kill only repeats work.</b> The phases are in memory. {@code RecoveryRecords} has the
- * positions, and a position passes a commit only after it has been judged, or reported as
- * unobtainable. A commit that was fetched before the kill is therefore listed and judged again.
+ * <p><b>After a kill, the work is repeated.</b> The phases are in memory. {@code RecoveryRecords}
+ * has the positions, and a position passes a commit only after it has been judged, reported as
+ * unobtainable, or left out on purpose, as an evicted document is. A commit that was fetched before
+ * the kill is therefore listed and judged again. A write of the earlier run may then be reported
+ * instead of written again, because its order is no longer certain.
  *
  * <p>No status shows the progress. The log names the number of fetched documents, and these
  * notices, which {@code defradb fleet status} shows, report what could not be repaired:
@@ -42,8 +44,8 @@
  *   <li>{@code DELETED_ID}, {@code DELETED_DOCUMENT} and {@code REPLACED_DEVICE} are losses. They
  *       end when their cause is gone, or when an operator acknowledges them.
  *   <li>{@code LOST_COMMIT}, {@code LOST_WRITE} and {@code KEY_UNCHECKED} end a day after their
- *       last document, because nothing has to be done. A hub's {@code LOST_WRITE} also ends with a
- *       new write of the field, which is its {@code Cure}.
+ *       last document. If a hub's {@code LOST_WRITE} names a displaced field, it also ends with a
+ *       new write of that field, which is its {@code Cure}.
  *   <li>{@code KEY_FORGOTTEN} stays until an operator acknowledges it.
  * </ul>
  *
