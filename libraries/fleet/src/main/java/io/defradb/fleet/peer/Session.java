@@ -95,8 +95,8 @@ final class Session {
     remote = inventory;
     remoteVersion = Math.max(remoteVersion, version);
     heard = now;
-    if (now.isBefore(
-        since)) { // the clock was set back, and all reports would seem older than the session
+    // After the clock was set back, all reports would seem older than the session.
+    if (now.isBefore(since)) {
       since = now;
     }
   }
