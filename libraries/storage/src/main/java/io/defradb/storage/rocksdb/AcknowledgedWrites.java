@@ -64,10 +64,12 @@ final class AcknowledgedWrites implements AutoCloseable {
     } catch (NoSuchFileException e) {
       return null;
     }
-    return bytes.remaining() < NUMBERS_BYTES
-        ? null
-        : new Mark(
-            bytes.getLong(), bytes.getLong(), StandardCharsets.UTF_8.decode(bytes).toString());
+    if (bytes.remaining() < NUMBERS_BYTES) {
+      return null;
+    }
+    long written = bytes.getLong();
+    long synced = Math.min(written, bytes.getLong()); // only damage makes it the larger number
+    return new Mark(written, synced, StandardCharsets.UTF_8.decode(bytes).toString());
   }
 
   /**

@@ -267,6 +267,18 @@ class DamagedLogTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {BOOT, NEXT_BOOT})
+  void givenAMarkWithMoreSyncedThanWrittenWrites_whenOpened_thenItStarts(String bootId)
+      throws IOException {
+    Path killed = killed(Durability.SYNC);
+    flip(killed.resolve(AcknowledgedWrites.NAME), 14);
+
+    try (KeyValueStore store = open(killed, bootId, false)) {
+      assertThat(count(store, POINT)).isEqualTo(WRITES);
+    }
+  }
+
   @Test
   void givenSyncedWritesThatAreMissingAfterAReboot_whenOpened_thenItIsRefused() throws IOException {
     Path killed = killed(Durability.SYNC);
