@@ -358,7 +358,7 @@ public final class Backlog {
   }
 
   private long estimate() {
-    long count = transaction.log().newestSeq() - state.cursor() + unconfirmed.failed().count();
+    long count = estimateChanged() + unconfirmed.failed().count();
     for (Map.Entry<String, String> rest : state.backfill().entrySet()) {
       count +=
           DocumentSample.after(transaction, rest.getKey(), rest.getValue(), SAMPLE)
@@ -366,6 +366,29 @@ public final class Backlog {
               .estimate();
     }
     return Math.max(COUNTED_MAX, count);
+  }
+
+  /**
+   * Extrapolates from the next log entries, because a document can have many commits, and can also
+   * be among the existing documents that are still to be pushed.
+   */
+  private long estimateChanged() {
+    Set<DocId> selected = new HashSet<>();
+    var changes =
+        new Changes((id, docId) -> {
+          if (!LogSegment.isAhead(docId, state.backfill().get(id))) {
+            selected.add(docId);
+          }
+        });
+    long last = state.cursor();
+    try (LogReader.Entries entries = transaction.log().after(last)) {
+      for (LogEntry entry : entries.stream().limit(SAMPLE).toList()) {
+        changes.note(entry);
+        last = entry.seq();
+      }
+    }
+    long all = transaction.log().newestSeq() - state.cursor();
+    return all * selected.size() / Math.max(1, last - state.cursor());
   }
 
   /** Returns the {@link #size} as entries. An estimated rest has no collection. */

@@ -132,6 +132,22 @@ class ReplicatorTaskTest {
   }
 
   @Test
+  void givenMoreChangedDocumentsThanAreCounted_thenTheBacklogIsNotTheNumberOfTheirCommits() {
+    replicators.set(MemoryHosts.addresses(b.host()), List.of(), List.of(), null, Map.of());
+    for (int i = 0; i < 12_000; i++) {
+      a.replica().update("User", user("created" + i), "{\"name\":\"changed\"}");
+    }
+
+    Backlog.Size size =
+        a.replica()
+            .database()
+            .read(it ->
+                Backlog.stored(it, b.host().id(), FilterCompiler.UNSUPPORTED, new ExaminedLogs())
+                    .size());
+    assertThat(size.documents()).isBetween(11_000L, 13_000L);
+  }
+
+  @Test
   void givenManyOlderDocumentsOfACollectionThatIsAdded_whenAnotherIsWritten_thenItDoesNotWait() {
     replicators.set(MemoryHosts.addresses(b.host()), List.of("User"), List.of(), null, Map.of());
     a.replica().addSchema("type Event { t: String }");
