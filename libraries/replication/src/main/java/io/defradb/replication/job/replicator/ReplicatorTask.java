@@ -7,6 +7,7 @@ import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.libp2p.transport.LinkException;
+import io.defradb.replication.gate.problem.PushFailures;
 import io.defradb.replication.job.reconcile.Occasion;
 import io.defradb.replication.job.reconcile.Question;
 import io.defradb.replication.job.reconcile.Reconcilers;
@@ -70,6 +71,9 @@ final class ReplicatorTask {
 
   /** Whether the connection broke during the last batch. Used by the running step only. */
   private boolean wasInterrupted;
+
+  /** Whether the peer's disk was full at the last push. Used by the running step only. */
+  private boolean wasPeerFull;
 
   /**
    * The services and settings shared by all replicators.
@@ -286,6 +290,20 @@ final class ReplicatorTask {
     } else {
       retryTask.addFailed(pending, storeResult);
       retryTask.pushSoon(result.unfinished());
+    }
+    retryIfDiskIsFreed(pushBatch, result);
+  }
+
+  /**
+   * Ends the backoff of the pending documents when a peer with a full disk stores commits again.
+   */
+  private void retryIfDiskIsFreed(PushBatch pushBatch, BatchDelivery.Result result) {
+    Throwable failure = result.failure();
+    if (failure != null) {
+      wasPeerFull |= PushFailures.isFullDisk(PushFailures.ofCommit(failure));
+    } else if (wasPeerFull && result.failed().isEmpty() && !pushBatch.others().isEmpty()) {
+      wasPeerFull = false;
+      retryTask.restart();
     }
   }
 
