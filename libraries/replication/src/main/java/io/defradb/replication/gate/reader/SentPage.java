@@ -79,9 +79,20 @@ public record SentPage(
         view.transaction()
             .slices()
             .after(last, view.contributions(selection == Selection.SENT_OR_SIGNED))) {
+      DocId created = null;
       for (LogEntry entry = entries.next();
-          entry != null && last < newest && examined++ < ENTRIES_MAX && sent.size() < COMMITS_MAX;
+          entry != null && last < newest;
           entry = entries.next()) {
+        // The first commit of a keyed document has only the key, so the values stay in its page.
+        boolean isPageFull = examined++ >= ENTRIES_MAX || sent.size() >= COMMITS_MAX;
+        if (isPageFull && (created == null || !created.equals(entry.docId()))) {
+          break;
+        }
+        if (entry.height() == 1) {
+          created = entry.docId();
+        } else if (entry.height() > 2) {
+          created = null;
+        }
         last = Math.min(entry.seq(), newest);
         Cid cid = entry.cid();
         if (cid == null || entry.seq() > newest) {
