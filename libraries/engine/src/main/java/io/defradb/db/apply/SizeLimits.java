@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Lists the collections that have reached their size limit, or are close to it. Thread-safe. */
 public final class SizeLimits {
+  /** The beginning of the message that rejects a write. */
+  public static final String REACHED = "the collection has reached its size limit of ";
+
   private final Map<String, Limit> limits = new ConcurrentHashMap<>();
 
   /**
@@ -41,6 +44,12 @@ public final class SizeLimits {
   public String cause(String collectionId) {
     Limit limit = limits.get(collectionId);
     return limit == null ? "" : limit.cause;
+  }
+
+  /** Returns whether a collection is close to its limit, and space is expected soon. */
+  public boolean isFreeing(String collectionId) {
+    Limit limit = limits.get(collectionId);
+    return limit != null && limit.freeing != null;
   }
 
   /** Throws STORAGE_FULL if the collection is full. */

@@ -21,6 +21,7 @@ import io.defradb.db.retention.keeper.Confirmation.Verdict;
 import io.defradb.db.retention.keeper.ConfirmationRequest;
 import io.defradb.db.retention.marker.DocumentMarkers;
 import io.defradb.db.retention.marker.MarkerIndex;
+import io.defradb.db.retention.policy.Forgotten;
 import io.defradb.db.retention.policy.HubExpiry;
 import io.defradb.db.retention.policy.RetentionRecords;
 import io.defradb.document.Value;
@@ -75,6 +76,7 @@ final class Approval {
         selection.rule != Rule.DROP
             && !selection.candidates.isEmpty()
             && context.peers().awaitsLostCommits(transaction);
+    long restoredSeq = isRecovering ? restoredSeq(transaction) : 0;
     for (Candidate candidate : selection.candidates.values()) {
       boolean isPromised =
           !candidate.isCut
@@ -102,6 +104,7 @@ final class Approval {
       } else if (!(candidate.outcome instanceof Waiting)
           && isRecovering
           && !isPromised
+          && candidate.tip.seq() > restoredSeq
           && mayBeRepeated(transaction, candidate)) {
         candidate.outcome =
             new Waiting(
@@ -113,6 +116,14 @@ final class Approval {
         (isPromised ? promised : asked).add(candidate);
       }
     }
+  }
+
+  /** A key that was created again can lose against its first history, whenever it was written. */
+  private long restoredSeq(Transaction transaction) {
+    var forgotten = new Forgotten(transaction, selection.collection);
+    return forgotten.wasEmptied() || forgotten.hasExpiredKeys()
+        ? 0
+        : context.peers().restoredSeq(transaction);
   }
 
   /** Returns whether an eviction would remove an own write that can lose against other commits. */

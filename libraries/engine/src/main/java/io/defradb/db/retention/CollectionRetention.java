@@ -42,6 +42,9 @@ final class CollectionRetention {
 
   private static final int KEEPER_PROGRESS_ROUNDS = 300 * Retention.ROUNDS_PER_SECOND;
 
+  /** The time after a start in which writers wait for the keepers to connect and confirm. */
+  private static final int START_ROUNDS = 15 * Retention.ROUNDS_PER_SECOND;
+
   final RetentionPolicy policy;
   private final RetentionContext context;
   private final Runnable wake;
@@ -142,7 +145,7 @@ final class CollectionRetention {
     String cause =
         size < policy.maxBytes()
             ? ""
-            : "the collection has reached its size limit of "
+            : SizeLimits.REACHED
                 + policy.maxBytes()
                 + " bytes, and its oldest data cannot be removed: "
                 + (reason.isEmpty() ? "see `retention status`" : reason);
@@ -151,7 +154,9 @@ final class CollectionRetention {
             ? PROGRESS_ROUNDS
             : context.peers().hasQuorum(policy) ? KEEPER_PROGRESS_ROUNDS : 0;
     boolean isFreeing =
-        isUntried || round < Math.max(progressRound + expectedRounds, freedRound + PROGRESS_ROUNDS);
+        isUntried
+            || (round < START_ROUNDS && !policy.keepers().isEmpty() && size >= policy.maxBytes())
+            || round < Math.max(progressRound + expectedRounds, freedRound + PROGRESS_ROUNDS);
     limits.set(collection.collectionId(), cause, isFreeing);
     if (!cause.isEmpty() && !isFreeing && !isLoggedAsFull) {
       isLoggedAsFull = true;

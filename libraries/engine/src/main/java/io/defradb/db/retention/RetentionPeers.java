@@ -92,6 +92,11 @@ public interface RetentionPeers {
     return false;
   }
 
+  /** Returns the log position up to which own writes precede all commits that may be lost. */
+  default long restoredSeq(Transaction transaction) {
+    return 0;
+  }
+
   /**
    * Returns whether this node may compare the whole collection with its peers, to fetch what it
    * lacks.

@@ -180,6 +180,7 @@ final class PushingServices implements AutoCloseable {
             new AbsentReaders(host, transport.views),
             () -> transport.views.rules().members(),
             recovery::isRecovering,
+            recovery::restoredSeq,
             truncated::hold);
     erasure.start();
     var keeper =

@@ -1,6 +1,7 @@
 package io.defradb.replication.job.restore;
 
 import io.defradb.db.Database;
+import io.defradb.db.Transaction;
 import io.defradb.db.local.LocalState;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ConnectionListener;
@@ -120,6 +121,11 @@ public final class CommitRecovery implements ConnectionListener {
   public boolean isRecovering(PeerId peer) {
     TargetRecovery target = targets.get(peer);
     return target == null || target.state.isAwaited();
+  }
+
+  /** Returns the log position up to which own writes precede all commits that may be lost. */
+  public long restoredSeq(Transaction transaction) {
+    return isReplacing(transaction.local()) ? 0 : commitReturn.lostWrites().restoredSeq();
   }
 
   /**

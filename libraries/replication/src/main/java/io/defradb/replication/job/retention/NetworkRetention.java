@@ -32,11 +32,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 
 /**
  * Gives retention the responses of keepers, and the progress of replicators. Thread-safe.
  *
  * @param isRecovering tests whether a replicator's target may still return lost commits
+ * @param restoredSeq see {@link RetentionPeers#restoredSeq}
  * @param recreatedKeys holds the created keys that this node may have written before
  */
 public record NetworkRetention(
@@ -47,6 +49,7 @@ public record NetworkRetention(
     AbsentReaders absentReaders,
     Supplier<Members> members,
     Predicate<PeerId> isRecovering,
+    ToLongFunction<Transaction> restoredSeq,
     BiFunction<Transaction, CollectionVersion, Optional<Hold>> recreatedKeys)
     implements RetentionPeers {
 
@@ -152,6 +155,11 @@ public record NetworkRetention(
   @Override
   public boolean awaitsLostCommits(Transaction transaction) {
     return replicators.awaitedPeers(transaction).stream().anyMatch(isRecovering);
+  }
+
+  @Override
+  public long restoredSeq(Transaction transaction) {
+    return restoredSeq.applyAsLong(transaction);
   }
 
   @Override
