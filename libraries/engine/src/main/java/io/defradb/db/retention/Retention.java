@@ -115,6 +115,11 @@ public final class Retention {
     context.network().set(peers);
   }
 
+  /** Returns the service that says how much a collection with a size limit can take. */
+  public Capacity capacity() {
+    return new Capacity(context);
+  }
+
   /** Returns the service that confirms documents to other nodes. */
   public Keeper keeper() {
     return new Keeper(context.database(), context.store(), context.feed());

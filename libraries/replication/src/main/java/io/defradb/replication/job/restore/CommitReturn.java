@@ -192,8 +192,8 @@ public record CommitReturn(
                 new DocumentHeads(commit.document(), List.of(commit.cid().toString()), List.of()))
             .toList();
     List<SentCommit> inherited = lost.stream().filter(it -> !isStored(it)).toList();
-    return fetcher
-        .fetch(peer, collection, documents)
+    return new PacedFetch(fetcher, peer, collection)
+        .fetch(documents)
         .thenApplyAsync(
             results -> {
               boolean hasAll = fetched(peer, collection, lost, results);

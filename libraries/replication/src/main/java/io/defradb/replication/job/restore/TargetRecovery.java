@@ -180,7 +180,7 @@ final class TargetRecovery {
     }
     if (!isFirst) {
       // The other target has listed what it has relayed, which can be a whole history.
-      return readPages(from -> node.sentCommits.delivered(peer, from, end), position(), true);
+      return readFitting(from -> node.sentCommits.delivered(peer, from, end));
     }
     Bytes known = signedFrom;
     Bytes newest =
@@ -188,7 +188,11 @@ final class TargetRecovery {
             ? database.read(it -> new RecoveryRecords(it.local()).newestPosition())
             : known;
     signedFrom = newest;
-    return readPages(from -> node.sentCommits.between(peer, from, end, newest), position(), true);
+    return readFitting(from -> node.sentCommits.between(peer, from, end, newest));
+  }
+
+  private CompletionStage<Boolean> readFitting(Function<Bytes, CompletionStage<SentPage>> pages) {
+    return readPages(new RecoveryRoom(node.commitReturn, peer, pages)::page, position(), true);
   }
 
   private Outcome endPass(boolean hasAll) {

@@ -142,11 +142,7 @@ public record FetchFilter(
             .limit(KeeperRequest.BLOCKS_MAX)
             .map(Cid::fromText)
             .toList();
-    return new KeeperClient(returns.host())
-        .numbers(
-            new PeerAddresses(peer, List.of()),
-            new KeeperRequest.Ages(collection.collectionId(), heads),
-            heads.size())
+    return ages(peer, collection, heads)
         .thenApply(ages -> {
           Set<String> old =
               IntStream.range(0, heads.size())
@@ -155,6 +151,31 @@ public record FetchFilter(
                   .collect(Collectors.toSet());
           return documents.stream().filter(document -> old.containsAll(document.heads())).toList();
         });
+  }
+
+  /** Makes later fetches skip the absent documents that a peer had before a commit. */
+  public CompletionStage<Void> skipBefore(PeerId peer, CollectionVersion collection, Cid commit) {
+    if (!returns.host().peers().protocols(peer).contains(KeeperRequest.PROTOCOL)) {
+      return CompletableFuture.completedFuture(null);
+    }
+    long now = clock.instant().getEpochSecond();
+    return ages(peer, collection, List.of(commit))
+        .thenAcceptAsync(
+            ages -> {
+              if (ages.get(0) > 0) {
+                returns.retention().capacity().forgetUntil(collection, now - ages.get(0));
+              }
+            },
+            returns.workers());
+  }
+
+  private CompletionStage<List<Long>> ages(
+      PeerId peer, CollectionVersion collection, List<Cid> commits) {
+    return new KeeperClient(returns.host())
+        .numbers(
+            new PeerAddresses(peer, List.of()),
+            new KeeperRequest.Ages(collection.collectionId(), commits),
+            commits.size());
   }
 
   private CompletionStage<List<FetchedDocument>> fetchRest(

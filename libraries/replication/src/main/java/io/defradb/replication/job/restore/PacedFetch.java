@@ -1,0 +1,57 @@
+package io.defradb.replication.job.restore;
+
+import io.defradb.db.apply.SizeLimits;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.DocumentHeads;
+import io.defradb.replication.FetchedDocument;
+import io.defradb.replication.job.retention.FetchFilter;
+import io.defradb.schema.CollectionVersion;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Fetches documents no faster than retention frees space for them. A merge cannot wait at a size
+ * limit as a local write does, so the fetch waits, and continues after a merge has met the limit.
+ */
+record PacedFetch(FetchFilter fetcher, PeerId peer, CollectionVersion collection) {
+  private static final Duration PAUSE = Duration.ofMillis(250);
+
+  /** The number of pauses after which the result of the next attempt stands. */
+  private static final int PAUSES_MAX = 120;
+
+  CompletionStage<List<FetchedDocument>> fetch(List<DocumentHeads> documents) {
+    return isFreeing() ? fetchLater(documents, PAUSES_MAX) : attempt(documents, PAUSES_MAX);
+  }
+
+  private CompletionStage<List<FetchedDocument>> attempt(
+      List<DocumentHeads> documents, int pauses) {
+    return fetcher
+        .fetch(peer, collection, documents)
+        .thenCompose(results ->
+            pauses > 0 && results.stream().anyMatch(PacedFetch::hasMetLimit)
+                ? fetchLater(documents, isFreeing() ? pauses : pauses / 2)
+                : CompletableFuture.completedFuture(results));
+  }
+
+  private CompletionStage<List<FetchedDocument>> fetchLater(
+      List<DocumentHeads> documents, int pauses) {
+    var paused = new CompletableFuture<Void>();
+    fetcher.returns().host().loop().schedule(PAUSE, () -> paused.complete(null));
+    return paused.thenComposeAsync(
+        done ->
+            pauses > 1 && isFreeing()
+                ? fetchLater(documents, pauses - 1)
+                : attempt(documents, pauses - 1),
+        fetcher.returns().workers());
+  }
+
+  private static boolean hasMetLimit(FetchedDocument result) {
+    return result.error().contains(SizeLimits.REACHED);
+  }
+
+  private boolean isFreeing() {
+    return fetcher.returns().retention().capacity().isFreeing(collection);
+  }
+}
