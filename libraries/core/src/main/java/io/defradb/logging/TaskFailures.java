@@ -2,6 +2,7 @@ package io.defradb.logging;
 
 import io.defradb.api.PublicApi;
 import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -64,13 +65,17 @@ public final class TaskFailures {
 
   /**
    * Counts and logs a failure. A lack of memory also goes to the process's handler of uncaught
-   * exceptions, which ends a standalone node.
+   * exceptions, which ends a standalone node. A full disk or collection is no failure of the task,
+   * because the store reports it for as long as it lasts.
    */
   public void record(String name, Throwable failure) {
     Thread.UncaughtExceptionHandler ofProcess = Thread.getDefaultUncaughtExceptionHandler();
     try {
       if (failure instanceof OutOfMemoryError && ofProcess != null) {
         ofProcess.uncaughtException(Thread.currentThread(), failure);
+      }
+      if (failure instanceof DefraException known && known.code() == ErrorCode.STORAGE_FULL) {
+        return;
       }
       History history = add(name);
       if (history.loggedCount == history.count) {

@@ -57,9 +57,21 @@ class TaskFailuresTest {
   @Test
   void givenTwoTasks_whenBothFail_thenOnlyTheUnexpectedFailureHasAStackTrace() {
     failures.record("Sweeping", new IllegalStateException());
-    failures.record("Flushing", new DefraException(ErrorCode.STORAGE_FULL, "no space"));
+    failures.record("Flushing", new DefraException(ErrorCode.STORAGE_FAILED, "no disk"));
 
     assertThat(lines).map(line -> line.getThrowable() != null).containsExactly(true, false);
+  }
+
+  @Test
+  void givenAFullDisk_whenATaskCannotWrite_thenItsFailureIsNotCounted() {
+    Runnable writing =
+        () -> {
+          throw new DefraException(ErrorCode.STORAGE_FULL, "no space");
+        };
+
+    assertThat(failures.run("Flushing", writing)).isFalse();
+
+    assertThat(failures.counts()).containsExactly(entry("Flushing", 0L));
   }
 
   @Test

@@ -4,8 +4,6 @@ import io.defradb.db.feed.FeedState;
 import io.defradb.db.feed.ImageRetention;
 import io.defradb.db.merge.DeferredChanges;
 import io.defradb.db.txn.StoreDatabase;
-import io.defradb.error.DefraException;
-import io.defradb.error.ErrorCode;
 import io.defradb.logging.TaskFailures;
 import io.defradb.storage.KeyValueStore;
 import java.time.Duration;
@@ -26,7 +24,7 @@ final class StoreMaintenance implements AutoCloseable {
   final RestingTimer timer = new RestingTimer(Duration.ofMinutes(1), REST);
   private final TaskFailures failures;
 
-  StoreMaintenance(TaskFailures failures) {
+  private StoreMaintenance(TaskFailures failures) {
     this.failures = failures;
   }
 
@@ -62,21 +60,10 @@ final class StoreMaintenance implements AutoCloseable {
 
   /**
    * Runs a task after each pause, whether or not its last run has failed. A minute after the last
-   * activity, pauses last at least {@link #REST}. A full disk is no failure of the task, because
-   * the store reports it for as long as it lasts.
+   * activity, pauses last at least {@link #REST}.
    */
   void every(String name, Duration pause, Runnable task) {
-    timer.every(pause, failures.guard(name, () -> runIfDiskAllows(task)));
-  }
-
-  private static void runIfDiskAllows(Runnable task) {
-    try {
-      task.run();
-    } catch (DefraException failure) {
-      if (failure.code() != ErrorCode.STORAGE_FULL) {
-        throw failure;
-      }
-    }
+    timer.every(pause, failures.guard(name, task));
   }
 
   /** Waits for the running task. */
