@@ -106,7 +106,11 @@ final class LateContacts implements AutoCloseable {
           && stated.isBefore(known.getOrDefault(peer, Instant.MAX))) {
         known.put(peer, stated);
         Instant revoked = membership.earliestOwnTime(revocation.record().issuer(), stated);
-        Instant contact = membership.sessions().isConnected(peer) ? now : lastContact(state, peer);
+        boolean isOwn = revocation.record().issuer().equals(state.self());
+        Instant contact =
+            membership.sessions().isConnected(peer)
+                ? now
+                : lastContact(state, peer, isOwn ? revoked : Instant.MIN);
         queued.add(new Arrival(peer, stated, revoked, now, contact));
       }
     }
@@ -118,11 +122,13 @@ final class LateContacts implements AutoCloseable {
   /**
    * A hub that stops does not record the end of its connections, so a contact from before the start
    * may have lasted until the member's next report was overdue.
+   *
+   * @param ended an earlier contact has ended at that time, at which this hub revoked the member
    */
-  private Instant lastContact(FleetState state, PeerId peer) {
+  private Instant lastContact(FleetState state, PeerId peer, Instant ended) {
     Instant last =
         membership.contact(state, peer).map(RegisteredDevice.Contact::time).orElse(Instant.MIN);
-    return last.isBefore(started)
+    return last.isBefore(started) && last.getEpochSecond() >= ended.getEpochSecond()
         ? Collections.min(List.of(started, last.plus(Reporter.STALE_AGE)))
         : last;
   }

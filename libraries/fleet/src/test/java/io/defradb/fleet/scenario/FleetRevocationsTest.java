@@ -318,6 +318,29 @@ class FleetRevocationsTest {
     assertThat(lost.hub.replication().warnings()).isEmpty();
   }
 
+  @Test
+  void givenAHubThatHasRevokedADeadDevice_whenItIsRestored_thenNoAccessIsReported() {
+    var fleet = new SimulatedFleet(1, TWO_HUBS);
+    SimulatedMember otherHub = fleet.joinHub("hub-b");
+    SimulatedMember device = fleet.join("device", "device", Map.of());
+    fleet.run(Duration.ofSeconds(90));
+    SimulatedDisk.Copy backup = fleet.hub.disk().copy();
+    device.kill();
+    fleet.run(Duration.ofMinutes(2));
+    fleet.hub.fleet().revoke("device", false, Confirmation.GIVEN);
+    fleet.run(Duration.ofMinutes(2));
+
+    fleet.hub.kill();
+    fleet.hub.disk().restore(backup);
+    fleet.hub.start();
+    fleet.run(Duration.ofMinutes(1));
+
+    for (SimulatedMember viewer : List.of(fleet.hub, otherHub)) {
+      assertThat(SimulatedFleet.find(viewer, "device").orElseThrow().findings())
+          .noneMatch(it -> it.contains("after its revocation"));
+    }
+  }
+
   /** A fleet in which hub-b has revoked a device that is connected only to hub-a. */
   private static final class CutOffHub {
     final SimulatedFleet fleet = new SimulatedFleet(1, TWO_HUBS);
