@@ -106,7 +106,7 @@ record StatusView(
     contact.flatMap(last -> staleness(last, presences)).ifPresent(delays::add);
     if (presences.stream().anyMatch(Presence::isCongested)) {
       delays.add(
-          "its reports arrive late, so changes may be overdue; its link is saturated, or its hub cannot store them");
+          "its reports arrive late, so changes may be overdue; its link is saturated or has just broken, or its hub cannot store them");
     }
     if (membership.hasOtherDescription(state, peer)) {
       delays.add(
