@@ -11,9 +11,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Lists the collections that have reached their size limit, or are close to it. Thread-safe. */
 public final class SizeLimits {
-  /** The beginning of the message that rejects a write. */
-  public static final String REACHED = "the collection has reached its size limit of ";
-
   private final Map<String, Limit> limits = new ConcurrentHashMap<>();
 
   /**

@@ -145,7 +145,7 @@ final class CollectionRetention {
     String cause =
         size < policy.maxBytes()
             ? ""
-            : SizeLimits.REACHED
+            : "the collection has reached its size limit of "
                 + policy.maxBytes()
                 + " bytes, and its oldest data cannot be removed: "
                 + (reason.isEmpty() ? "see `retention status`" : reason);

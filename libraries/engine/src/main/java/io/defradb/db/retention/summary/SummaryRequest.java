@@ -13,7 +13,8 @@ import java.util.TreeSet;
 /**
  * Asks for a {@link io.defradb.db.DocumentSummary}.
  *
- * @param isCut whether the caller has cut the history. Two whole histories need no summary
+ * @param isCut whether the caller has cut the history, or would cut it. Two whole histories need no
+ *     summary
  * @param height the caller can merge the commits above this height one by one, so the state need
  *     not include them
  * @param blocks the caller's heads of the document and of its fields, and the commit that it wants

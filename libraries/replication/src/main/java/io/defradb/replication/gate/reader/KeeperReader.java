@@ -36,6 +36,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -210,10 +211,17 @@ public final class KeeperReader {
                 .filter(it ->
                     docId.equals(it.docId())
                         && (view.mayFetchBack(it)
+                            || view.inherits(it)
                             || (view.isHub() && it.origin() instanceof Origin.Remote)));
     long shared = view.scope(collection.collectionId()).lastSharedSeq(docId);
+    // A peer that keeps writing asks with heads that have not arrived, and its first commit cannot
+    // be undone.
+    Stream<Cid> newest =
+        request.height() == Long.MAX_VALUE
+            ? transaction.commits().compositeHeads(docId).stream().flatMap(List::stream)
+            : Stream.empty();
     long lastSeq =
-        request.blocks().stream()
+        Stream.concat(request.blocks().stream(), newest)
             .flatMap(cid -> own.apply(cid).stream())
             .mapToLong(LogEntry::seq)
             .reduce(shared, Math::max);

@@ -1,6 +1,5 @@
 package io.defradb.replication.job.restore;
 
-import io.defradb.db.apply.SizeLimits;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.DocumentHeads;
 import io.defradb.replication.FetchedDocument;
@@ -13,7 +12,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Fetches documents no faster than retention frees space for them. A merge cannot wait at a size
- * limit as a local write does, so the fetch waits, and continues after a merge has met the limit.
+ * limit as a local write does, so the fetch waits, and continues after a merge has met the limit,
+ * or a cut of its document.
  */
 record PacedFetch(FetchFilter fetcher, PeerId peer, CollectionVersion collection) {
   private static final Duration PAUSE = Duration.ofMillis(250);
@@ -29,10 +29,12 @@ record PacedFetch(FetchFilter fetcher, PeerId peer, CollectionVersion collection
       List<DocumentHeads> documents, int pauses) {
     return fetcher
         .fetch(peer, collection, documents)
-        .thenCompose(results ->
-            pauses > 0 && results.stream().anyMatch(PacedFetch::hasMetLimit)
-                ? fetchLater(documents, isFreeing() ? pauses : pauses / 2)
-                : CompletableFuture.completedFuture(results));
+        .thenComposeAsync(
+            results ->
+                pauses > 0 && mayHaveMetRetention(results)
+                    ? fetchLater(documents, isFreeing() ? pauses : pauses / 4)
+                    : CompletableFuture.completedFuture(results),
+            fetcher.returns().workers());
   }
 
   private CompletionStage<List<FetchedDocument>> fetchLater(
@@ -47,8 +49,9 @@ record PacedFetch(FetchFilter fetcher, PeerId peer, CollectionVersion collection
         fetcher.returns().workers());
   }
 
-  private static boolean hasMetLimit(FetchedDocument result) {
-    return result.error().contains(SizeLimits.REACHED);
+  private boolean mayHaveMetRetention(List<FetchedDocument> results) {
+    return results.stream().anyMatch(it -> !it.error().isEmpty())
+        && fetcher.returns().retention().capacity().isLimited(collection);
   }
 
   private boolean isFreeing() {

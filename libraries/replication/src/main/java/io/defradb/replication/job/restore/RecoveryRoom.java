@@ -2,6 +2,7 @@ package io.defradb.replication.job.restore;
 
 import io.defradb.db.Transaction;
 import io.defradb.db.retention.Capacity;
+import io.defradb.db.retention.marker.HistoryCut;
 import io.defradb.db.retention.policy.Forgotten;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
@@ -13,25 +14,37 @@ import io.defradb.schema.CollectionVersion;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Limits one pass of a recovery to the newest lost documents that a size limit holds. The older
- * documents then count as evicted, which they would be without the restore. Keys that may be
- * written again are always fetched, because those writes must follow their heads. Used by one step
- * at a time; its methods read the store.
+ * Limits one pass of a recovery to what the size limits hold. Of many lost documents, only the
+ * newest return, and the others count as evicted, which they would be without the restore. Of a
+ * document that changes often, the last commit returns first, so that a summary can replace its
+ * long history. Used by one step at a time; its methods read the store.
  */
 final class RecoveryRoom {
+  private static final int BUSY_MAX = 256;
+
   private final CommitReturn commitReturn;
   private final PeerId peer;
   private final Function<Bytes, CompletionStage<SentPage>> pages;
   private final Capacity capacity;
   private final Map<CollectionVersion, Optional<Newest>> counted = new HashMap<>();
   private boolean hasCounted;
+
+  /** The last listed commits of the documents that two successive pages have named. */
+  private final Map<DocId, SentCommit> lastOfBusy = new LinkedHashMap<>();
+
+  /** The documents of the page that was counted last. */
+  private Set<DocId> previous = Set.of();
 
   /** Remembers where the newest documents of a list begin, in bounded memory. */
   private static final class Newest {
@@ -71,7 +84,7 @@ final class RecoveryRoom {
   }
 
   /**
-   * Returns the page after a position. Before the first page with lost documents of a limited
+   * Returns the page after a position. Before the first page with lost commits of a limited
    * collection, it reads the rest of the list to count them.
    */
   CompletionStage<SentPage> page(Bytes after) {
@@ -83,9 +96,37 @@ final class RecoveryRoom {
                 return CompletableFuture.completedFuture(page);
               }
               hasCounted = true;
-              return countAfter(page, after).thenApply(done -> page);
+              return countAfter(page, after)
+                  .thenComposeAsync(
+                      done -> commitReturn.fetch(peer, List.copyOf(lastOfBusy.values())),
+                      commitReturn.workers())
+                  .thenApply(hasAll -> page);
             },
-            commitReturn.workers());
+            commitReturn.workers())
+        .thenApplyAsync(this::withoutSummarized, commitReturn.workers());
+  }
+
+  /** Leaves out the commits that the summary of a later commit includes. */
+  private SentPage withoutSummarized(SentPage page) {
+    try (Transaction transaction = commitReturn.database().begin(true)) {
+      return new SentPage(
+          page.position(),
+          page.isMore(),
+          page.commits().stream().filter(it -> !isSummarized(it, transaction)).toList(),
+          page.relayed(),
+          page.predecessors(),
+          page.scope());
+    }
+  }
+
+  private boolean isSummarized(SentCommit commit, Transaction transaction) {
+    DocId docId = commit.docId();
+    SentCommit last = lastOfBusy.get(docId);
+    if (docId == null || last == null || last.equals(commit)) {
+      return false;
+    }
+    HistoryCut cut = transaction.markers().of(commit.collectionId(), docId).cut();
+    return cut != null && cut.isSummarized() && transaction.merger().isApplied(last.cid());
   }
 
   private CompletionStage<Void> countAfter(SentPage page, Bytes before) {
@@ -102,16 +143,32 @@ final class RecoveryRoom {
             commitReturn.workers());
   }
 
-  /** Counts the lost documents of a page, and returns whether any has a size limit. */
+  /** Counts the lost commits of a page, and returns whether any has a size limit. */
   private boolean add(SentPage page) {
+    Set<DocId> listed = new HashSet<>();
     for (SentCommit commit : commitReturn.wanted(page)) {
-      commitReturn
-          .database()
-          .read(transaction -> collectionIfLost(commit, transaction))
-          .flatMap(collection -> counted.computeIfAbsent(collection, this::newest))
-          .ifPresent(newest -> newest.add(commit.cid()));
+      DocId docId = commit.docId();
+      if (lastOfBusy.replace(docId, commit) != null) {
+        continue;
+      }
+      CollectionVersion collection =
+          commitReturn.database().read(it -> collectionIfLost(commit, it)).orElse(null);
+      if (docId == null || collection == null) {
+        continue;
+      }
+      Newest newest = counted.computeIfAbsent(collection, this::newest).orElse(null);
+      if (newest == null) {
+        continue;
+      }
+      listed.add(docId);
+      if (previous.contains(docId) && lastOfBusy.size() < BUSY_MAX) {
+        lastOfBusy.put(docId, commit);
+      } else if (commitReturn.database().read(it -> mayBeLeftOut(collection, docId, it))) {
+        newest.add(commit.cid());
+      }
     }
-    return counted.values().stream().anyMatch(Optional::isPresent);
+    previous = listed;
+    return !listed.isEmpty();
   }
 
   private Optional<Newest> newest(CollectionVersion collection) {
@@ -120,19 +177,21 @@ final class RecoveryRoom {
 
   private static Optional<CollectionVersion> collectionIfLost(
       SentCommit commit, Transaction transaction) {
-    DocId docId = commit.docId();
     return transaction
         .catalog()
         .activeById(commit.collectionId())
-        .filter(collection -> {
-          var forgotten = new Forgotten(transaction, collection);
-          return docId != null
-              && (!collection.identity().hasKey() || forgotten.isWriteOnce())
-              && switch (forgotten.of(docId)) {
-                case NEVER_SEEN, UNKNOWN -> true;
-                case STORED, CUT, EVICTED, ERASED -> false;
-              };
-        });
+        .filter(any -> transaction.commits().entry(commit.cid()).isEmpty());
+  }
+
+  /** A write of a key must follow the key's heads, unless no key is written again. */
+  private static boolean mayBeLeftOut(
+      CollectionVersion collection, DocId docId, Transaction transaction) {
+    var forgotten = new Forgotten(transaction, collection);
+    return (!collection.identity().hasKey() || forgotten.isWriteOnce())
+        && switch (forgotten.of(docId)) {
+          case NEVER_SEEN, UNKNOWN -> true;
+          case STORED, CUT, EVICTED, ERASED -> false;
+        };
   }
 
   private CompletionStage<Void> skipOldest() {

@@ -192,7 +192,7 @@ final class TargetRecovery {
   }
 
   private CompletionStage<Boolean> readFitting(Function<Bytes, CompletionStage<SentPage>> pages) {
-    return readPages(new RecoveryRoom(node.commitReturn, peer, pages)::page, position(), true);
+    return readPages(new RecoveryRoom(returns(), peer, pages)::page, position(), true);
   }
 
   private Outcome endPass(boolean hasAll) {

@@ -5,11 +5,14 @@ import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.DocumentSummary;
 import io.defradb.db.Transaction;
+import io.defradb.db.policy.RetentionPolicy;
+import io.defradb.db.retention.Capacity;
 import io.defradb.db.retention.keeper.Ancestry;
 import io.defradb.db.retention.marker.DocumentMarkers;
 import io.defradb.db.retention.marker.Eviction;
 import io.defradb.db.retention.marker.ForgottenCommits;
 import io.defradb.db.retention.marker.HistoryCut;
+import io.defradb.db.retention.policy.RetentionRecords;
 import io.defradb.db.retention.summary.SummaryReader;
 import io.defradb.db.retention.summary.SummaryRequest;
 import io.defradb.document.DocId;
@@ -27,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -171,12 +175,33 @@ public final class KeptHistory implements RemovedHistory {
   @Override
   public CompletionStage<DocumentSummary> summary(
       CollectionVersion collection, DocId docId, Cid commit, PeerId from, boolean isNewest) {
+    String id = collection.collectionId();
+    return request(
+        id, database.read(it -> SummaryRequest.of(it, id, docId, commit, isNewest)), from);
+  }
+
+  @Override
+  public OptionalLong commitsMax(
+      Transaction transaction, CollectionVersion collection, PeerId sender) {
+    RetentionPolicy policy = new RetentionRecords(transaction, collection).policy();
+    return policy != null
+            && policy.keepers().stream().anyMatch(it -> KeeperClient.parse(it).id().equals(sender))
+        ? Capacity.commits(collection, policy)
+        : OptionalLong.empty();
+  }
+
+  @Override
+  public CompletionStage<DocumentSummary> shortcut(
+      CollectionVersion collection, DocId docId, Cid commit, PeerId from) {
+    String id = collection.collectionId();
+    SummaryRequest newest = database.read(it -> SummaryRequest.of(it, id, docId, commit, true));
+    return request(id, new SummaryRequest(docId, true, newest.height(), newest.blocks()), from);
+  }
+
+  private CompletionStage<DocumentSummary> request(String id, SummaryRequest request, PeerId from) {
     if (!returns.host().peers().protocols(from).contains(KeeperRequest.PROTOCOL)) {
       return CompletableFuture.failedFuture(SummaryReader.unavailable());
     }
-    String id = collection.collectionId();
-    SummaryRequest request =
-        database.read(transaction -> SummaryRequest.of(transaction, id, docId, commit, isNewest));
     return client
         .send(new PeerAddresses(from, List.of()), new KeeperRequest.Summary(id, request))
         .thenApply(DocumentSummary::read);

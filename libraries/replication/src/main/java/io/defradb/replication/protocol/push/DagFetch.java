@@ -60,6 +60,7 @@ final class DagFetch {
   private final BlockSession session;
   private final PeerId from;
   private final PossiblyPrunedBlocks pruned;
+  private final HistoryLength length;
   private final Supplier<List<Cid>> known;
   private final Consumer<Map<Cid, Bytes>> store;
   private final CompletableFuture<Map<Cid, Bytes>> result = new CompletableFuture<>();
@@ -104,12 +105,14 @@ final class DagFetch {
       BlockSession session,
       PeerId from,
       PossiblyPrunedBlocks pruned,
+      HistoryLength length,
       Supplier<List<Cid>> known,
       Consumer<Map<Cid, Bytes>> store) {
     this.services = services;
     this.session = session;
     this.from = from;
     this.pruned = pruned;
+    this.length = length;
     this.known = known;
     this.store = store;
   }
@@ -245,7 +248,7 @@ final class DagFetch {
 
   private List<Cid> below(BlockMerger merger, Cid cid, Block block) {
     note(block);
-    return pruned.follows(merger, cid, block) ? block.below() : List.of();
+    return length.follows(block) && pruned.follows(merger, cid, block) ? block.below() : List.of();
   }
 
   /** Tracks the lowest block. The first one is the commit itself and determines the chain. */

@@ -15,6 +15,7 @@ import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.protocol.bitswap.BlockExchange;
 import io.defradb.libp2p.protocol.bitswap.BlockSession;
+import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.Problem;
@@ -24,12 +25,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * The state machine that takes one commit from a peer's report to its merge.
@@ -45,6 +48,8 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // each step passes its failure to onFailure
 final class IncomingCommit {
+  private static final Logger LOG = Loggers.get("net");
+
   /**
    * Maximum number of commits waiting for keys that are reported to a peer, so that it does not
    * send them again.
@@ -72,7 +77,10 @@ final class IncomingCommit {
     AWAITING_ANCESTORS,
     /** A keeper is asked about history that this node has removed. CHECKING or MERGING follows. */
     ASKING_KEEPER,
-    /** The history has a gap, so the sender's summary is merged first. CHECKING follows. */
+    /**
+     * The history has a gap or is too long, so the sender's summary is merged first. CHECKING
+     * follows.
+     */
     SUMMARIZING,
     /** The commit is in the database's merge queue. */
     MERGING,
@@ -106,6 +114,8 @@ final class IncomingCommit {
   private int returns;
   private int summaries;
   private boolean wasCut;
+  private boolean hasTriedShortcut;
+  private HistoryLength length = HistoryLength.unlimited();
   private int prunedBlocksMax = PRUNED_BLOCKS_MIN;
   private @Nullable CollectionVersion collection;
   private @Nullable Transfer transfer;
@@ -164,6 +174,7 @@ final class IncomingCommit {
         return;
       }
       isNewUnderPolicy = version.policy() != null && heads.isEmpty();
+      length = allowedLength(transaction, version);
     }
     CollectionVersion version = Objects.requireNonNull(collection);
     if (forgotten == null || docId == null || !forgotten.needsReturn(commit.cid())) {
@@ -188,6 +199,17 @@ final class IncomingCommit {
     }
   }
 
+  /** Only a device can skip commits, because the connectors of a hub need all of them. */
+  private HistoryLength allowedLength(Transaction transaction, CollectionVersion version) {
+    DocId docId = commit.docId();
+    if (docId == null || hasTriedShortcut || !services.problems.isDevice()) {
+      return HistoryLength.unlimited();
+    }
+    return new HistoryLength(
+        transaction.commits().tip(version, docId).map(CommitReader.Tip::height).orElse(0L),
+        services.history.commitsMax(transaction, version, commit.owner()).orElse(Long.MAX_VALUE));
+  }
+
   private void fetch(List<Cid> tips, List<Cid> heads, PossiblyPrunedBlocks pruned) {
     BlockSession session = services.exchange.session(List.of(from));
     var fetch =
@@ -196,6 +218,7 @@ final class IncomingCommit {
             session,
             from,
             pruned,
+            length,
             () -> known(heads),
             blocks -> services.merges.pending().keep(commit.merge(blocks)));
     transfer = new Transfer(session, fetch);
@@ -203,6 +226,10 @@ final class IncomingCommit {
   }
 
   private void resolve(PossiblyPrunedBlocks pruned, Map<Cid, Bytes> fetched) {
+    if (length.isExceeded()) {
+      takeShortcut();
+      return;
+    }
     await(
         State.ASKING_KEEPER,
         pruned.resolve(services.history, Objects.requireNonNull(collection)),
@@ -223,6 +250,31 @@ final class IncomingCommit {
                         "DocID",
                         String.valueOf(commit.docId())));
           }
+        });
+  }
+
+  /** Merges a summary instead of a long history. After a failure, the whole history is fetched. */
+  private void takeShortcut() {
+    CollectionVersion version = Objects.requireNonNull(collection);
+    DocId docId = Objects.requireNonNull(commit.docId());
+    hasTriedShortcut = true;
+    state = State.SUMMARIZING;
+    closeTransfer();
+    await(
+        State.SUMMARIZING,
+        services
+            .history
+            .shortcut(version, docId, commit.cid(), commit.owner())
+            .thenCompose(summary -> new SummaryFetch(services, version, commit, summary).run())
+            .handleAsync(
+                (done, failure) -> Optional.ofNullable(failure), services.fetching.workers()),
+        failure -> {
+          failure.ifPresent(it ->
+              LOG.atInfo()
+                  .addKeyValue("DocID", docId)
+                  .addKeyValue("Error", Causes.of(it).getMessage())
+                  .log("Fetching a long history, because its summary has failed"));
+          check();
         });
   }
 

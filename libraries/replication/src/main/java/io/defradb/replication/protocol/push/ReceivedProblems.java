@@ -101,7 +101,7 @@ final class ReceivedProblems {
     }
   }
 
-  private boolean isDevice() {
+  boolean isDevice() {
     return rules.get().flows().hasFlows() && !rules.get().members().isHub(self);
   }
 

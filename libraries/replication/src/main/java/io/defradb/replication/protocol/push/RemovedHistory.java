@@ -1,10 +1,12 @@
 package io.defradb.replication.protocol.push;
 
 import io.defradb.db.DocumentSummary;
+import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
@@ -41,6 +43,21 @@ public interface RemovedHistory {
    */
   CompletionStage<Verdict> classifyBlocks(
       CollectionVersion collection, DocId docId, Set<Cid> possiblyPruned, Set<Cid> unavailable);
+
+  /**
+   * Returns the number of a document's new commits above which this node prefers the sender's
+   * summary; empty if it needs all commits.
+   */
+  default OptionalLong commitsMax(
+      Transaction transaction, CollectionVersion collection, PeerId sender) {
+    return OptionalLong.empty();
+  }
+
+  /** Requests the newest state of a document as a summary, also if no history is cut. */
+  default CompletionStage<DocumentSummary> shortcut(
+      CollectionVersion collection, DocId docId, Cid commit, PeerId from) {
+    return summary(collection, docId, commit, from, true);
+  }
 
   /**
    * Requests the summary of a document from the sender of a commit. Fails if it gives none.
