@@ -11,14 +11,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Fetches documents no faster than retention frees space for them. A merge cannot wait at a size
- * limit as a local write does, so the fetch waits, and continues after a merge has met the limit,
- * or a cut of its document.
+ * Fetches documents when retention has freed space for them. A merge cannot wait at a size limit as
+ * a local write does, so the fetch waits, and continues after a merge has met the limit, or a cut
+ * of its document.
  */
 record PacedFetch(FetchFilter fetcher, PeerId peer, CollectionVersion collection) {
   private static final Duration PAUSE = Duration.ofMillis(250);
 
-  /** The number of pauses after which the result of the next attempt stands. */
+  /** The budget of pauses. A failure while no space is being freed leaves a quarter of it. */
   private static final int PAUSES_MAX = 120;
 
   CompletionStage<List<FetchedDocument>> fetch(List<DocumentHeads> documents) {

@@ -1,6 +1,7 @@
 package io.defradb.replication.job.restore;
 
 import io.defradb.db.Transaction;
+import io.defradb.db.account.OwnCommits;
 import io.defradb.db.retention.Capacity;
 import io.defradb.db.retention.marker.HistoryCut;
 import io.defradb.db.retention.policy.Forgotten;
@@ -148,7 +149,7 @@ final class RecoveryRoom {
     Set<DocId> listed = new HashSet<>();
     for (SentCommit commit : commitReturn.wanted(page)) {
       DocId docId = commit.docId();
-      if (lastOfBusy.replace(docId, commit) != null) {
+      if (isWrittenHere(commit) || lastOfBusy.replace(docId, commit) != null) {
         continue;
       }
       CollectionVersion collection =
@@ -169,6 +170,15 @@ final class RecoveryRoom {
     }
     previous = listed;
     return !listed.isEmpty();
+  }
+
+  /** A write since the restore does not follow the lost commits, so it stands for none of them. */
+  private boolean isWrittenHere(SentCommit commit) {
+    return commitReturn
+        .database()
+        .read(it -> it.commits().entry(commit.cid()))
+        .filter(OwnCommits::isOwn)
+        .isPresent();
   }
 
   private Optional<Newest> newest(CollectionVersion collection) {

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state of the recovery from one target in one run of the node. It makes no request, reads no
- * store, and is given the time. Thread-safe.
+ * store, and is given the time. It begins in LISTING, and stays there after an incomplete pass.
+ * Thread-safe.
  *
  * <pre>
  *   SEARCHING ── peer identified ──► LISTING ── all commits have returned ──► RECOVERED

@@ -10,8 +10,9 @@ import java.time.Instant;
 /**
  * The earliest start of a node that may have followed a restore whose lost commits can still
  * return. A new feed proves a restore. Copied files leave no sign, so each start may follow one,
- * until the peers have had the chance to return what was lost. A hub stores its point, and waits
- * until all members have reported in one run. Other nodes use {@link #seqOfReplicator}.
+ * until the peers have had the chance to return what was lost. A hub stores its point. Unless the
+ * feed was renewed, the point ends when all members have reported in one run. Other nodes use
+ * {@link #seqOfReplicator}.
  *
  * @param seq the end of the log at that start. Later commits may have been made without knowledge
  *     of lost commits

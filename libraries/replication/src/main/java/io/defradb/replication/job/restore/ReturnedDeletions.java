@@ -21,9 +21,10 @@ import java.util.function.Consumer;
 
 /**
  * Decides whether a restored node has lost a write to a document that it had deleted itself. The
- * deletion follows all of its commits in both cases. A commit of the copy is older than the
- * deletion, and nothing is lost. A commit since the restore is a new write, which only equals an
- * earlier one. Thread-safe; its methods use the store.
+ * deletion follows all of the node's commits, whenever they were made. A commit of the copy is
+ * older than the deletion, and nothing is lost. A commit since the restore is a new write, which
+ * only equals an earlier one. It therefore also stores when the recovery of the node begins and
+ * ends. Thread-safe; its methods use the store.
  */
 final class ReturnedDeletions {
   private static final List<Notice> REASONS = List.of(Notice.DELETED_ID, Notice.DELETED_DOCUMENT);

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the requests of the recovery from one target, as its {@link RecoveryState} decides. It
- * stores a position in the target's log, up to which this node has all its own commits. An older
- * copy of the store has an older position. Thread-safe and non-blocking.
+ * stores a position in the target's log, up to which this node has all own commits that it needs.
+ * An older copy of the store has an older position. Thread-safe and non-blocking.
  */
 final class TargetRecovery {
   private static final String ACTIVITY = "Looking for lost commits";

@@ -32,9 +32,13 @@
  * target that cannot list ends it with the first batch of its search, because a search can never
  * prove that it has found everything. The search itself continues at each poll.
  *
+ * <p><b>A replacing device differs from a restored device in its list.</b> An operator gives it the
+ * name of a revoked device, and the hub then also lists that predecessor's changes of keyed
+ * documents. A restored device gets its own commits since its copy.
+ *
  * <p><b>After a kill, the work is repeated.</b> The phases are in memory. {@code RecoveryRecords}
- * has the positions, and a position passes a commit only after it has been judged, reported as
- * unobtainable, or left out on purpose, as an evicted document is. A commit that was fetched before
+ * has the positions, and a position passes a commit only after it has been judged, or left out on
+ * purpose: it is evicted or summarized, or would become public. A commit that was fetched before
  * the kill is therefore listed and judged again. A write of the earlier run may then be reported
  * instead of written again, because its order is no longer certain.
  *
