@@ -80,6 +80,21 @@ tests:
       - expr: count by (alertname, member) (ALERTS{alertstate="firing"})
         eval_time: 23m
         exp_samples: []
+  - name: the disk of one of two hubs is full
+    interval: 1m
+    input_series:
+      - {series: 'defradb_store_error{instance="a",reason="full"}', values: 1x20 0x20}
+      - {series: 'defradb_fleet_member_version{instance="a",member="a",role="hub"}', values: 1x40}
+      - {series: 'defradb_fleet_member_version{instance="a",member="b",role="hub"}', values: 1x40}
+      - {series: 'defradb_fleet_member_state{member="a",state="failing"}', values: 1x20 stale}
+      - {series: 'defradb_fleet_member_state{member="b",state="failing"}', values: 1x40}
+    promql_expr_test:
+      - expr: count by (alertname, member) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples: [{labels: '{alertname="StoreError"}', value: 1}]
+      - expr: count by (alertname, member) (ALERTS{alertstate="firing"})
+        eval_time: 35m
+        exp_samples: [{labels: '{alertname="FleetMemberFails",member="b"}', value: 1}]
   - name: backups stop, and a key nears its end
     interval: 1m
     input_series:

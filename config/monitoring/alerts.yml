@@ -242,6 +242,8 @@ groups:
           unless on (member) defradb_fleet_member_undelivered > 0
           unless on (member) defradb_fleet_member_room_percent == 0
           unless on (member) (defradb_fleet_member_version{role="hub"} and on () defradb:silent_hub)
+          unless on (member) (defradb_fleet_member_version{role="hub"} and on ()
+            (defradb_store_error == 1 and on (instance) defradb_fleet_member_version{role="hub"}))
         for: 5m
         labels: {severity: warning}
         annotations:
