@@ -307,7 +307,7 @@ class ReplacedDeviceTest {
   }
 
   @Test
-  void givenAHubThatHasCutTheHistory_whenAWriteOfTheNewDeviceLoses_thenItsAccountHasTheDocument() {
+  void givenAHubThatHasCutTheHistory_thenTheNewDeviceGetsASummaryAndItsWriteWins() {
     apply(
         hub,
         YAML
@@ -317,7 +317,14 @@ class ReplacedDeviceTest {
     RetentionNodes.deliver(hub, "Pump");
     fleet.run(Duration.ofMinutes(2));
 
-    assertLossIsRecorded(fleet.replace(hub, old), docId, false);
+    SimulatedMember device = fleet.replace(hub, old);
+    fleet.run(Duration.ofSeconds(35));
+    update(device, docId, "alarm");
+    fleet.run(Duration.ofMinutes(3));
+
+    assertThat(pumps(hub)).singleElement().asString().startsWith("alarm");
+    assertThat(device.replication().account().entries()).isEmpty();
+    fleet.awaitState(hub, "pump", State.OK);
   }
 
   private void assertLossIsRecorded(SimulatedMember device, DocId docId, boolean isKilled) {

@@ -94,17 +94,16 @@ final class RecoveryRoom {
         .thenComposeAsync(
             page -> {
               if (hasCounted || !add(page)) {
-                return CompletableFuture.completedFuture(page);
+                return CompletableFuture.completedFuture(withoutSummarized(page));
               }
               hasCounted = true;
               return countAfter(page, after)
                   .thenComposeAsync(
                       done -> commitReturn.fetch(peer, List.copyOf(lastOfBusy.values())),
                       commitReturn.workers())
-                  .thenApply(hasAll -> page);
+                  .thenApplyAsync(hasAll -> withoutSummarized(page), commitReturn.workers());
             },
-            commitReturn.workers())
-        .thenApplyAsync(this::withoutSummarized, commitReturn.workers());
+            commitReturn.workers());
   }
 
   /** Leaves out the commits that the summary of a later commit includes. */
