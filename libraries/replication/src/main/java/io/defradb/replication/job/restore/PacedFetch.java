@@ -22,6 +22,9 @@ record PacedFetch(FetchFilter fetcher, PeerId peer, CollectionVersion collection
   private static final int PAUSES_MAX = 120;
 
   CompletionStage<List<FetchedDocument>> fetch(List<DocumentHeads> documents) {
+    if (!fetcher.returns().retention().capacity().isLimited(collection)) {
+      return fetcher.fetch(peer, collection, documents);
+    }
     return isFreeing() ? fetchLater(documents, PAUSES_MAX) : attempt(documents, PAUSES_MAX);
   }
 
@@ -31,7 +34,7 @@ record PacedFetch(FetchFilter fetcher, PeerId peer, CollectionVersion collection
         .fetch(peer, collection, documents)
         .thenComposeAsync(
             results ->
-                pauses > 0 && mayHaveMetRetention(results)
+                pauses > 0 && results.stream().anyMatch(it -> !it.error().isEmpty())
                     ? fetchLater(documents, isFreeing() ? pauses : pauses / 4)
                     : CompletableFuture.completedFuture(results),
             fetcher.returns().workers());
@@ -47,11 +50,6 @@ record PacedFetch(FetchFilter fetcher, PeerId peer, CollectionVersion collection
                 ? fetchLater(documents, pauses - 1)
                 : attempt(documents, pauses - 1),
         fetcher.returns().workers());
-  }
-
-  private boolean mayHaveMetRetention(List<FetchedDocument> results) {
-    return results.stream().anyMatch(it -> !it.error().isEmpty())
-        && fetcher.returns().retention().capacity().isLimited(collection);
   }
 
   private boolean isFreeing() {

@@ -84,6 +84,12 @@ final class RecoveryRoom {
     this.capacity = commitReturn.fetcher().returns().retention().capacity();
   }
 
+  /** Returns whether any collection has a size limit. */
+  boolean isLimited() {
+    return commitReturn.database().read(it -> it.catalog().active()).stream()
+        .anyMatch(capacity::isLimited);
+  }
+
   /**
    * Returns the page after a position. Before the first page with lost commits of a limited
    * collection, it reads the rest of the list to count them.

@@ -192,7 +192,8 @@ final class TargetRecovery {
   }
 
   private CompletionStage<Boolean> readFitting(Function<Bytes, CompletionStage<SentPage>> pages) {
-    return readPages(new RecoveryRoom(returns(), peer, pages)::page, position(), true);
+    var room = new RecoveryRoom(returns(), peer, pages);
+    return readPages(room.isLimited() ? room::page : pages, position(), true);
   }
 
   private Outcome endPass(boolean hasAll) {
