@@ -266,6 +266,18 @@ class WholeSystemTest {
 
   @Test
   @Tag("long")
+  void givenManyReceivedDocuments_whenTheOnlyKeeperOfAnOwnWriteDies_thenItsLossIsReported() {
+    Simulation.Result result =
+        Simulation.run(
+            1091321,
+            Catalog.parse(
+                "writes,keys,counters,filters,moves,stray_writes,protected_fields,several_hubs,new_fields,narrower_flows,evictions,aged_devices,cuts,kills,repeated_commits,power_cuts,restores,dead_hubs,new_labels"));
+
+    assertThat(result.failure()).isNull();
+  }
+
+  @Test
+  @Tag("long")
   void givenALostDocumentWithAnOldLastingMarker_thenExpiredMarkersAreNotInDoubt() {
     Simulation.Result result =
         Simulation.run(

@@ -95,7 +95,7 @@ public enum RecordKind {
   INDEX_ORDER(Space.INDEX_ORDER, "mp", per("page of an index"), ENDS_WITH_DOCUMENT, DERIVED),
   RETENTION_POLICY(Space.RETENTION, "p", per("collection"), RESTRICTED_BY_RESTORE),
   RETENTION_STATE(Space.RETENTION, "kaxnrcmesz", per("collection"), KEEPS_DOC_ID),
-  RETENTION_FIGURE(Space.RETENTION, "ECDMPKNUXTSLRGFOVWBQHJ", per("collection")),
+  RETENTION_FIGURE(Space.RETENTION, "ECDMPKNUYXTSLRGFOVWBQHJ", per("collection")),
   KEEPER_POSITION(Space.RETENTION, "l", per("keeper and collection")),
   FEED_FLOORS(Space.RETENTION, "f", ONE),
   SWEPT_DOCUMENT(Space.RETENTION, "w", per("document that is being removed"), ENDS_WITH_DOCUMENT),

@@ -30,6 +30,9 @@ final class Candidate {
   /** Whether the only head of a document to evict is unsigned. */
   boolean isUnsigned;
 
+  /** Whether this node has made the commit of the last selected entry. */
+  boolean isOwn;
+
   /** The time of the last selected entry. */
   long epochSecond;
 

@@ -30,7 +30,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -63,7 +62,7 @@ public final class EvictionAudit {
   /**
    * The witnesses of the failed keepers, unless they have a marker, have returned, or are erased.
    */
-  private final List<Claim> witnesses;
+  private List<Claim> witnesses = List.of();
 
   /** The claims of the {@link ReleasedLosses}. */
   private final List<Claim> released;
@@ -78,17 +77,14 @@ public final class EvictionAudit {
   private long missing;
   private long unconfirmed;
 
-  /**
-   * Selects the markers of the kind that has expired last. Markers of the other kind can be far
-   * older.
-   */
-  private final Predicate<Eviction> followsExpired;
+  /** The last log entry of the documents without a marker. Some markers can be far older. */
+  private long unmarkedSeq;
 
-  /** The oldest document with a marker, if possible of that kind. */
+  /** The oldest document with a marker, if possible after that entry. */
   private @Nullable DocId oldest;
 
   private long oldestSeq = Long.MAX_VALUE;
-  private boolean isOldestOfKind;
+  private boolean isOldestLater;
   private boolean isOldestLost;
 
   /** Whether an earlier audit has found the oldest document lost, and has judged the others. */
@@ -108,15 +104,8 @@ public final class EvictionAudit {
     this.readableSince = records.get(Figure.READABLE_SINCE);
     this.movedAt = records.get(Figure.MOVED_AT);
     this.expiredSeq = records.hubExpiry().untilSeq(now.getEpochSecond());
-    this.followsExpired = MarkerExpiry.lastExpired(records);
     this.released = new ReleasedLosses(transaction, collection).claims();
     this.areMarkersDue = areMarkersDue(records);
-    this.witnesses =
-        records.witnessesOfFailed().stream()
-            .filter(it -> it.seq() > expiredSeq)
-            .filter(it -> UNTRACED.contains(new Forgotten(transaction, collection).of(it.docId())))
-            .map(it -> new Claim(it.docId(), it.heads(), false))
-            .toList();
   }
 
   /** Begins the audits that are due. */
@@ -208,19 +197,16 @@ public final class EvictionAudit {
   /** Returns the next states to confirm, possibly none. Kafka's documents need no keeper. */
   public List<Claim> next() {
     List<Claim> claims = new ArrayList<>();
-    if (FIRST.equals(next)) {
-      claims.addAll(witnesses);
-      claims.addAll(released);
-    }
-    if (!areMarkersDue) {
-      next = null;
-      return claims;
-    }
     try (Transaction transaction = database.begin(true);
         Cursor stored =
             transaction.markers().evictions(collectionId(), Objects.requireNonNull(next), null)) {
+      if (FIRST.equals(next)) {
+        readUnmarked(transaction);
+        claims.addAll(witnesses);
+        claims.addAll(released);
+      }
       next = null;
-      for (int i = 0; next == null && stored.next(); i++) {
+      for (int i = 0; areMarkersDue && next == null && stored.next(); i++) {
         DocId docId = DocumentKey.docId(stored.key());
         if (i == EXAMINED_MAX || claims.size() == ConfirmationRequest.CLAIMS_MAX) {
           next = docId;
@@ -232,14 +218,28 @@ public final class EvictionAudit {
     return claims;
   }
 
+  /**
+   * Markers can expire while an audit waits for its turn, so this is read with the first markers.
+   */
+  private void readUnmarked(Transaction transaction) {
+    var records = new RetentionRecords(transaction, collection);
+    unmarkedSeq = records.get(Figure.UNMARKED_SEQ);
+    witnesses =
+        records.witnessesOfFailed().stream()
+            .filter(it -> it.seq() > expiredSeq)
+            .filter(it -> UNTRACED.contains(new Forgotten(transaction, collection).of(it.docId())))
+            .map(it -> new Claim(it.docId(), it.heads(), false))
+            .toList();
+  }
+
   private void examine(DocId docId, Eviction marker, List<Claim> claims) {
     if (marker.heads().isEmpty()) {
       return;
     }
     markers++;
-    boolean isOfKind = followsExpired.test(marker);
-    if (isOfKind == isOldestOfKind ? marker.seq() < oldestSeq : isOfKind) {
-      isOldestOfKind = isOfKind;
+    boolean isLater = marker.seq() > unmarkedSeq;
+    if (isLater == isOldestLater ? marker.seq() < oldestSeq : isLater) {
+      isOldestLater = isLater;
       oldest = docId;
       oldestSeq = marker.seq();
       wasOldestLost = marker.isLost();
@@ -367,9 +367,9 @@ public final class EvictionAudit {
 
   /**
    * Reports the documents whose markers have expired, if they may be lost. Keepers lose their
-   * newest data, so these documents are safe if the oldest marker's document is. If different
-   * keepers have confirmed them, the witness of each failed keeper must be safe too. Without any
-   * marker there is no evidence of a loss.
+   * newest data, so these documents are safe if the next marker's document is. If different keepers
+   * have confirmed them, the witness of each failed keeper must be safe too. Without any marker
+   * there is no evidence of a loss.
    */
   private void judgeExpired(Transaction transaction, RetentionRecords records) {
     if (!isWitnessLost && (oldest == null || (wasOldestLost && isOldestLost))) {

@@ -152,6 +152,16 @@ final class Execution {
     }
   }
 
+  private Eviction.Author author(Candidate candidate) {
+    if (candidate.isOwn) {
+      return Eviction.Author.THIS_NODE;
+    }
+    var own = new OwnCommits(removal.transaction().commits());
+    return candidate.isUnsigned && !own.hasAny(candidate.tip.heads(), 0, any -> true)
+        ? Eviction.Author.UNSIGNED_PEER
+        : Eviction.Author.PEER;
+  }
+
   private void apply(Candidate candidate, Candidate.Confirmed confirmed) {
     Transaction transaction = removal.transaction();
     DocumentMarkers markers = transaction.markers().of(collection.collectionId(), candidate.docId);
@@ -181,9 +191,6 @@ final class Execution {
       boolean isLasting =
           tip.height() > 1
               && !selection.policy.options().contains(RetentionPolicy.Option.WRITE_ONCE);
-      boolean isCopy =
-          candidate.isUnsigned
-              && !new OwnCommits(transaction.commits()).hasAny(tip.heads(), 0, any -> true);
       Eviction marker =
           removal.evict(
               collection,
@@ -197,7 +204,7 @@ final class Execution {
                   isLasting,
                   confirmed.isDelivered(),
                   Eviction.Custody.KEPT,
-                  isCopy,
+                  author(candidate),
                   Eviction.Status.UNKNOWN));
       evicted.add(candidate.docId);
       if (!confirmed.isDelivered()) {

@@ -64,10 +64,14 @@ record MarkerExpiry(RetentionContext context, CollectionVersion collection) {
 
     /**
      * Returns whether a marker outlasts others, as long as such markers take at most half of the
-     * bound. A document that has changed is likely to be written again, unlike a keyed reading.
+     * bound. A document that has changed is likely to be written again, unlike a keyed reading. The
+     * marker of an own write is the only evidence of its loss, so received documents must not
+     * displace it.
      */
     private boolean favors(Eviction marker) {
-      return this == LASTING && !marker.ancestors().isEmpty();
+      return this == LASTING
+          ? !marker.ancestors().isEmpty()
+          : marker.author() == Eviction.Author.THIS_NODE;
     }
 
     /** A subscriber keeps more markers, because each comparison lists all documents without one. */
@@ -80,17 +84,6 @@ record MarkerExpiry(RetentionContext context, CollectionVersion collection) {
     private static long max(long maxBytes, double share, long max) {
       return maxBytes == 0 ? max : Math.min(max, (long) (maxBytes * share) / Eviction.UNIT_BYTES);
     }
-  }
-
-  /** Returns the test for the markers of the kind that has expired last. */
-  static Predicate<Eviction> lastExpired(RetentionRecords records) {
-    RetentionPolicy policy = records.policy();
-    long lastingUntil = records.get(Figure.LASTING_EXPIRED_UNTIL);
-    Kind kind =
-        lastingUntil > 0 && lastingUntil == records.get(Figure.UNMARKED_UNTIL)
-            ? Kind.LASTING
-            : Kind.PASSING;
-    return marker -> policy == null || kind.includes(marker, policy);
   }
 
   /**
@@ -112,19 +105,19 @@ record MarkerExpiry(RetentionContext context, CollectionVersion collection) {
       }
       shortId = transaction.catalog().shortId(collection.collectionId());
     }
-    LongStream.Builder unchanged = LongStream.builder();
-    LongStream.Builder changed = LongStream.builder();
+    LongStream.Builder ordinary = LongStream.builder();
+    LongStream.Builder preferred = LongStream.builder();
     Predicate<Eviction> canExpire =
         marker -> marker.state() == Eviction.State.EVICTED && kind.includes(marker, policy);
     scan(
         shortId,
         (docId, marker) -> {
           for (int i = canExpire.test(marker) ? marker.units() : 0; i > 0; i--) {
-            (kind.favors(marker) ? changed : unchanged).add(marker.seq());
+            (kind.favors(marker) ? preferred : ordinary).add(marker.seq());
           }
         });
-    long[] favored = changed.build().sorted().toArray();
-    long[] others = unchanged.build().sorted().toArray();
+    long[] favored = preferred.build().sorted().toArray();
+    long[] others = ordinary.build().sorted().toArray();
     if (favored.length + others.length <= max) {
       setCount(kind, favored.length + others.length);
       return 0;
@@ -155,7 +148,8 @@ record MarkerExpiry(RetentionContext context, CollectionVersion collection) {
       Kind kind, RetentionPolicy policy, Removal removal, Set<DocId> page, long epochSecond) {
     removal.deleteKeys(page);
     if (kind == Kind.LASTING) {
-      raise(removal, Figure.LASTING_EXPIRED_UNTIL, epochSecond);
+      new RetentionRecords(removal.transaction(), collection)
+          .raise(Figure.LASTING_EXPIRED_UNTIL, epochSecond);
     } else if (context.peers().keepRights(policy)) {
       removal.deleteRights(collection, page);
     }
@@ -202,6 +196,7 @@ record MarkerExpiry(RetentionContext context, CollectionVersion collection) {
         .remove(removal -> {
           Set<DocId> expired = new HashSet<>();
           long until = 0;
+          long seq = 0;
           int deleted = 0;
           for (DocId docId : page) {
             DocumentMarkers markers =
@@ -212,20 +207,18 @@ record MarkerExpiry(RetentionContext context, CollectionVersion collection) {
               expired.add(docId);
               deleted += marker.units();
               until = Math.max(until, marker.epochSecond());
+              seq = Math.max(seq, marker.seq());
             }
           }
           if (deleted > 0) {
             removal.noteDigestChange();
-            raise(removal, Figure.UNMARKED_UNTIL, until);
+            var records = new RetentionRecords(removal.transaction(), collection);
+            records.raise(Figure.UNMARKED_UNTIL, until);
+            records.raise(Figure.UNMARKED_SEQ, seq);
             listener.deleted(removal, expired, until);
           }
           return deleted;
         });
-  }
-
-  private void raise(Removal removal, Figure time, long epochSecond) {
-    var records = new RetentionRecords(removal.transaction(), collection);
-    records.set(time, Math.max(records.get(time), epochSecond));
   }
 
   private void scan(int shortId, BiConsumer<DocId, Eviction> visitor) {

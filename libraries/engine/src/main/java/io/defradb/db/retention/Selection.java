@@ -4,6 +4,7 @@ import io.defradb.acp.Principal;
 import io.defradb.db.CommitReader.Tip;
 import io.defradb.db.EntryCollections;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.OwnCommits;
 import io.defradb.db.feed.DocumentFilter;
 import io.defradb.db.keys.StoredFields;
 import io.defradb.db.log.LogEntry;
@@ -259,6 +260,7 @@ final class Selection {
     candidate.epochSecond = entry.time().getEpochSecond();
     candidate.isUnsigned =
         tip.heads().size() == 1 && entry.kind() == LogEntry.Kind.DOCUMENT && entry.signer() == null;
+    candidate.isOwn = OwnCommits.isOwn(entry);
     candidate.bytes += size;
     bytes += size;
     selected++;

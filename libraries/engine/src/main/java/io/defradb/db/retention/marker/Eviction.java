@@ -20,7 +20,6 @@ import java.util.stream.Stream;
  *     therefore expires later than others
  * @param isDelivered whether Kafka had the document
  * @param custody whether a keeper still has it
- * @param isCopy whether this node had only received it, and its last commit was unsigned
  */
 public record Eviction(
     State state,
@@ -31,8 +30,17 @@ public record Eviction(
     boolean isLasting,
     boolean isDelivered,
     Custody custody,
-    boolean isCopy,
+    Author author,
     Status status) {
+
+  /** The author of the document's last commit. */
+  public enum Author {
+    /** Also stands for a peer in the markers of releases up to 0.3.0. */
+    THIS_NODE,
+    PEER,
+    /** The commit is unsigned, and this node has only received the document. */
+    UNSIGNED_PEER
+  }
 
   /** The status that the document has at the marker's heads. The ordinals are stored. */
   public enum Status {
@@ -71,7 +79,7 @@ public record Eviction(
         isLasting,
         isDelivered,
         Custody.KEPT,
-        false,
+        Author.THIS_NODE,
         Status.UNKNOWN);
   }
 
@@ -120,22 +128,27 @@ public record Eviction(
    *     documents
    */
   public boolean mayBeHidden(long readableSince) {
-    return isCopy && epochSecond <= readableSince;
+    return author == Author.UNSIGNED_PEER && epochSecond <= readableSince;
   }
 
   public Eviction withState(State next) {
     return new Eviction(
-        next, heads, ancestors, seq, epochSecond, isLasting, isDelivered, custody, isCopy, status);
+        next, heads, ancestors, seq, epochSecond, isLasting, isDelivered, custody, author, status);
   }
 
   public Eviction with(Custody next) {
     return new Eviction(
-        state, heads, ancestors, seq, epochSecond, isLasting, isDelivered, next, isCopy, status);
+        state, heads, ancestors, seq, epochSecond, isLasting, isDelivered, next, author, status);
   }
 
   public Eviction with(Status next) {
     return new Eviction(
-        state, heads, ancestors, seq, epochSecond, isLasting, isDelivered, custody, isCopy, next);
+        state, heads, ancestors, seq, epochSecond, isLasting, isDelivered, custody, author, next);
+  }
+
+  Eviction with(Author next) {
+    return new Eviction(
+        state, heads, ancestors, seq, epochSecond, isLasting, isDelivered, custody, next, status);
   }
 
   /** Returns whether the loss of the document is in the account. */
@@ -153,7 +166,7 @@ public record Eviction(
     List<Cid> all =
         Stream.concat(more.stream(), ancestors.stream()).distinct().limit(ANCESTORS_MAX).toList();
     return new Eviction(
-        state, heads, all, seq, epochSecond, isLasting, isDelivered, custody, isCopy, status);
+        state, heads, all, seq, epochSecond, isLasting, isDelivered, custody, author, status);
   }
 
   /** Lets some commits below the heads be applied before the rest of a returning history. */
@@ -172,14 +185,17 @@ public record Eviction(
             .varint(epochSecond)
             .bool(isLasting)
             .bool(isDelivered);
-    boolean hasStatus = status != Status.UNKNOWN;
-    if (custody != Custody.KEPT || isCopy || isInParts || hasStatus) {
-      out.octet(custody.ordinal()).bool(isCopy);
+    boolean hasStatus = status != Status.UNKNOWN || author == Author.PEER;
+    if (custody != Custody.KEPT || author != Author.THIS_NODE || isInParts || hasStatus) {
+      out.octet(custody.ordinal()).bool(author == Author.UNSIGNED_PEER);
     }
     if (isInParts || hasStatus) {
       out.bool(isInParts);
     }
-    return (hasStatus ? out.octet(status.ordinal()) : out).toBytes();
+    if (hasStatus) {
+      out.octet(status.ordinal());
+    }
+    return (author == Author.PEER ? out.bool(true) : out).toBytes();
   }
 
   private static boolean isHidden(byte[] stored) {
@@ -204,11 +220,14 @@ public record Eviction(
             in.bool(),
             in.bool(),
             in.isAtEnd() ? Custody.KEPT : in.oneOf(Custody.values()),
-            !in.isAtEnd() && in.bool(),
+            !in.isAtEnd() && in.bool() ? Author.UNSIGNED_PEER : Author.THIS_NODE,
             Status.UNKNOWN);
     if (!in.isAtEnd() && in.bool()) {
       marker = marker.withState(State.RETURNING_IN_PARTS);
     }
-    return in.isAtEnd() ? marker : marker.with(in.oneOf(Status.values()));
+    if (!in.isAtEnd()) {
+      marker = marker.with(in.oneOf(Status.values()));
+    }
+    return !in.isAtEnd() && in.bool() ? marker.with(Author.PEER) : marker;
   }
 }

@@ -72,6 +72,8 @@ public final class RetentionRecords {
     FINGERPRINTS('N'),
     /** The time, in epoch seconds, up to which documents were evicted that have no marker. */
     UNMARKED_UNTIL('U'),
+    /** The last log entry of the documents whose markers have expired. */
+    UNMARKED_SEQ('Y'),
     /** One more than the {@link #UNMARKED_UNTIL} at which a pull was last caught up. */
     UNMARKED_WHEN_PULLED('X'),
     /** The time of the last truncation, in epoch seconds. */
@@ -310,6 +312,11 @@ public final class RetentionRecords {
     } else {
       RELEASED.put(local, shortId, states);
     }
+  }
+
+  /** Sets a figure unless it is greater already. */
+  public void raise(Figure figure, long value) {
+    set(figure, Math.max(get(figure), value));
   }
 
   /** Records an eviction by a policy. */

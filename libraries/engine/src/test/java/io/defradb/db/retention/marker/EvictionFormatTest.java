@@ -29,11 +29,13 @@ class EvictionFormatTest {
   void givenAnyCustody_whenStoredAndRead_thenTheMarkerIsEqual(State state) {
     for (Custody custody : Custody.values()) {
       for (Eviction.Status status : Eviction.Status.values()) {
-        Eviction marker = marker(state).with(custody).with(status);
+        for (Eviction.Author author : Eviction.Author.values()) {
+          Eviction marker = marker(state).with(custody).with(status).with(author);
 
-        var mask = new DigestMask(new byte[32]);
-        assertThat(Eviction.decode(marker.encode(DigestMask.NONE), mask)).isEqualTo(marker);
-        assertThat(Eviction.decode(marker.encode(mask), mask)).isEqualTo(marker);
+          var mask = new DigestMask(new byte[32]);
+          assertThat(Eviction.decode(marker.encode(DigestMask.NONE), mask)).isEqualTo(marker);
+          assertThat(Eviction.decode(marker.encode(mask), mask)).isEqualTo(marker);
+        }
       }
     }
   }
