@@ -278,6 +278,18 @@ class WholeSystemTest {
 
   @Test
   @Tag("long")
+  void givenAPredecessorsValueThatAlsoBeatsAHubs_whenItReturns_thenTheNewWriteIsRepeated() {
+    Simulation.Result result =
+        Simulation.run(
+            1091050,
+            Catalog.parse(
+                "writes,keys,used_documents,counters,stray_writes,deletes,protected_documents,new_fields,narrower_flows,erasures,partitions,revocations,reinstallations,new_labels"));
+
+    assertThat(result.failure()).isNull();
+  }
+
+  @Test
+  @Tag("long")
   void givenALostDocumentWithAnOldLastingMarker_thenExpiredMarkersAreNotInDoubt() {
     Simulation.Result result =
         Simulation.run(

@@ -55,11 +55,30 @@ record DisplacedWrites(
    * @param startSeq the end of the log when the node started
    */
   Optional<Displaced> find(CommitReader.FieldHeads field, long restoredSeq, long startSeq) {
-    return localHead(field.heads())
+    return localHead(withoutBeaten(field.heads()))
         .map(block -> new Displaced(block, true))
         .or(() ->
             replaced(field, restoredSeq)
                 .map(it -> new Displaced(it.block, isLatest(it.entry, field.heads(), startSeq))));
+  }
+
+  /** Leaves out the heads of other nodes that have also lost against a returned commit. */
+  private List<Cid> withoutBeaten(List<Cid> heads) {
+    long returnedHeight =
+        heads.stream()
+            .filter(head -> commits.entry(head).filter(this::hasReturned).isPresent())
+            .mapToLong(this::height)
+            .max()
+            .orElse(0);
+    return heads.stream()
+        .filter(head ->
+            height(head) >= returnedHeight
+                || commits.entry(head).filter(it -> !isLocal(it)).isEmpty())
+        .toList();
+  }
+
+  private long height(Cid block) {
+    return commits.block(block).map(it -> it.delta().priority()).orElse(0L);
   }
 
   /**
