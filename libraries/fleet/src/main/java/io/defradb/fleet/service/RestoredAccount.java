@@ -37,7 +37,7 @@ final class RestoredAccount implements ReportMarks {
   private final Accounting accounting;
   private volatile long number;
 
-  /** The commits that are the only loss in their collections. Another member may return them. */
+  /** The lost commits that each stand for one document. Another member may return them. */
   private List<Cid> missing = List.of();
 
   /** Loads the number of the last marked report. */
@@ -97,24 +97,32 @@ final class RestoredAccount implements ReportMarks {
     missing =
         store
             .database()
-            .read(it ->
-                lost.stream()
-                    .filter(commit -> isOnlyLoss(commit, lost, it))
-                    .map(NewestCommit::cid)
-                    .toList());
+            .read(it -> lost.stream().flatMap(commit -> traceable(commit, lost, it)).toList());
     store.write(toChanges(mark.number()));
     number = mark.number();
   }
 
-  /** A larger loss stays, because the member that returns a commit may lack the other documents. */
-  private static boolean isOnlyLoss(
+  /**
+   * Returns the lost commits of a backlog if all are known. Any other loss stays, because the
+   * member that returns the newest commit may lack the other documents.
+   */
+  private static Stream<Cid> traceable(
       NewestCommit commit, List<NewestCommit> lost, Transaction transaction) {
-    return commit.reason().equals(NewestCommit.PENDING)
-        && new NoticeStore(transaction).count(Notice.RESTORED_BACKLOG, commit.collection()) == 1
-        && lost.stream().filter(it -> it.collection().equals(commit.collection())).count() == 1;
+    if (!commit.ownHeads().isEmpty()) {
+      return absentHeads(commit, transaction);
+    }
+    boolean isOnlyLoss =
+        commit.reason().equals(NewestCommit.PENDING)
+            && new NoticeStore(transaction).count(Notice.RESTORED_BACKLOG, commit.collection()) == 1
+            && lost.stream().filter(it -> it.collection().equals(commit.collection())).count() == 1;
+    return isOnlyLoss ? Stream.of(commit.cid()) : Stream.empty();
   }
 
-  /** Ends the losses of single documents whose commits have returned. */
+  private static Stream<Cid> absentHeads(NewestCommit commit, Transaction transaction) {
+    return commit.ownHeads().stream().filter(it -> transaction.commits().entry(it).isEmpty());
+  }
+
+  /** Ends the losses of the documents whose commits have returned. */
   synchronized void subtractReturned() {
     if (missing.isEmpty()) {
       return;
@@ -144,7 +152,7 @@ final class RestoredAccount implements ReportMarks {
         .catalog()
         .activeById(LoggedCollection.id(transaction, returned))
         .map(CollectionVersion::name)
-        .ifPresent(name -> account.resolve(Notice.RESTORED_BACKLOG, name, List.of(docId)));
+        .ifPresent(name -> account.subtract(Notice.RESTORED_BACKLOG, name, List.of(docId)));
   }
 
   /** Adds the documents of a lost entry that the restored entry lacks. */
@@ -178,11 +186,7 @@ final class RestoredAccount implements ReportMarks {
     List<DocId> docIds = Stream.concat(Stream.of(commit.docId()), gone).distinct().toList();
     long kept = count(now.entries(), List.of(), commit.reason(), collection);
     long lost =
-        commit.ownHeads().isEmpty()
-            ? reported - kept
-            : commit.ownHeads().stream()
-                .filter(it -> transaction.commits().entry(it).isEmpty())
-                .count();
+        commit.ownHeads().isEmpty() ? reported - kept : absentHeads(commit, transaction).count();
     new NoticeStore(transaction)
         .add(Notice.RESTORED_BACKLOG, collection, Math.max(lost, docIds.size()), docIds);
   }

@@ -205,6 +205,40 @@ class RestoredAccountTest {
         .isEqualTo(isRestored ? List.of("restored_backlog") : List.of());
   }
 
+  @Test
+  void givenAHubsBacklogThatADeviceHas_whenTheHubIsRestored_thenTheLossEndsWithItsReturn() {
+    apply(hub, YAML.replace("direction: up", "direction: both"));
+    SimulatedMember second = fleet.joinHub("hub-b");
+    settle();
+    SimulatedDisk.Copy backup = hub.disk().copy();
+    fleet.network.part("hub-a", "hub-b");
+    var random = new Random(1);
+    for (int i = 0; i < 3; i++) {
+      String name = new BigInteger(400_000, random).toString(36);
+      String json = "{\"name\":\"%s\",\"site\":\"north\"}".formatted(name);
+      hub.replica().create("State", json, EncryptionChoice.NONE);
+    }
+    runUntil(() -> pump.replica().state().getOrDefault("State", Set.of()).size() == 3);
+    pump.kill();
+    fleet.network.limitRate(5_000);
+    fleet.network.join("hub-a", "hub-b");
+    runUntil(() -> find(second, "hub-a").orElseThrow().report().backlog() == 3);
+
+    hub.kill();
+    fleet.network.limitRate(10_000_000);
+    hub.disk().restore(backup);
+    hub.start();
+    settle();
+    assertThat(find(second, "hub-a").orElseThrow().report().account().entries())
+        .extracting(it -> it.reason() + " " + it.count())
+        .containsExactly("restored_backlog 3");
+
+    pump.start();
+
+    fleet.awaitState(second, "hub-a", State.OK);
+    assertThat(countAtHub()).isEqualTo(3);
+  }
+
   private void reportBacklog() {
     apply(hub, YAML.replace("direction: up", "direction: up, rate: 1KB/s"));
     settle();
