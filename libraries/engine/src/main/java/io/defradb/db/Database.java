@@ -24,6 +24,14 @@ public interface Database extends AutoCloseable {
   /** Opens a write transaction. The log records {@code origin} as the source of its commits. */
   Transaction begin(Origin origin);
 
+  /**
+   * Runs the next attempt of a transaction that has conflicted. If that has changed the schema, the
+   * writes with which it would conflict again wait for the attempt.
+   */
+  default <T> T repeat(Transaction conflicted, Supplier<T> attempt) {
+    return attempt.get();
+  }
+
   /** Returns what a function reads in a read-only transaction of its own. */
   default <T extends @Nullable Object> T read(Function<Transaction, T> reader) {
     try (Transaction transaction = begin(true)) {

@@ -1,6 +1,7 @@
 package io.defradb.db;
 
 import io.defradb.error.DefraException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -23,13 +24,20 @@ public record RetryingTransactions(Database database, int retriesMax, ConflictQu
    * @throws DefraException TXN_CONFLICT if the last attempt conflicted, too
    */
   public <T> T transact(boolean isReadOnly, Function<Transaction, T> work) {
-    Supplier<T> attempt =
+    var last = new AtomicReference<Transaction>();
+    Supplier<T> once =
         () -> {
           try (Transaction transaction = database.begin(isReadOnly)) {
+            last.set(transaction);
             T result = work.apply(transaction);
             transaction.commit();
             return result;
           }
+        };
+    Supplier<T> attempt =
+        () -> {
+          Transaction conflicted = last.get();
+          return conflicted == null ? once.get() : database.repeat(conflicted, once);
         };
     return isReadOnly
         ? new ConflictRetry(retriesMax).run(attempt)

@@ -4,6 +4,7 @@ import io.defradb.acp.Principal;
 import io.defradb.db.Catalog;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
+import io.defradb.db.RetryingTransactions;
 import io.defradb.db.Transaction;
 import io.defradb.db.keys.StoredFields;
 import io.defradb.document.FieldKind;
@@ -116,13 +117,7 @@ public record SchemaImport(Database database) {
   }
 
   private <T> T inTransaction(Function<Transaction, T> work) {
-    return ConflictRetry.OWN.run(() -> {
-      try (Transaction transaction = database.begin(false)) {
-        T result = work.apply(transaction);
-        transaction.commit();
-        return result;
-      }
-    });
+    return new RetryingTransactions(database, ConflictRetry.OWN.retriesMax()).transact(false, work);
   }
 
   /**

@@ -241,6 +241,20 @@ public final class StoreDatabase implements Database {
   }
 
   @Override
+  public <T> T repeat(Transaction conflicted, Supplier<T> attempt) {
+    if (!(conflicted instanceof StoreTransaction failed && failed.ownCatalog().isChanged())) {
+      return attempt.get();
+    }
+    var precedence = new Precedence(failed);
+    try {
+      groups.add(precedence);
+      return attempt.get();
+    } finally {
+      groups.remove(precedence);
+    }
+  }
+
+  @Override
   public void sync() {
     syncs.sync();
   }

@@ -73,6 +73,7 @@ final class StoreTransaction implements Transaction {
   private final StoreDatabase database;
   private final long id;
   private final long began;
+  private final long beganNanos = System.nanoTime();
   private final Overlay overlay;
   private final TransactionCatalog catalog;
   private final CatalogState firstCatalog;
@@ -176,6 +177,10 @@ final class StoreTransaction implements Transaction {
   /** Returns the number of the last commit that it sees. */
   long began() {
     return began;
+  }
+
+  long beganNanos() {
+    return beganNanos;
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.defradb.acp.Principal;
 import io.defradb.db.Catalog;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
+import io.defradb.db.RetryingTransactions;
 import io.defradb.db.Transaction;
 import io.defradb.db.feed.DocumentFilter;
 import io.defradb.db.identity.InitialCounters;
@@ -156,13 +157,8 @@ public record Rollout(Database database, boolean movesDocuments) {
    */
   public Result apply(Description description, Principal principal) {
     Result result =
-        ConflictRetry.OWN.run(() -> {
-          try (Transaction transaction = database.begin(false)) {
-            Result installed = install(database, transaction, description, principal);
-            transaction.commit();
-            return installed;
-          }
-        });
+        new RetryingTransactions(database, ConflictRetry.OWN.retriesMax())
+            .transact(false, it -> install(database, it, description, principal));
     result.notes().forEach(LOG::warn);
     return result;
   }
