@@ -6,6 +6,8 @@ import io.defradb.db.retention.policy.RetentionRecords.Figure;
 import io.defradb.db.retention.policy.SizeLimit;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.storage.Snapshot;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -15,7 +17,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Tracks the sizes of the collections that have a limit. It follows the log, and corrects its
- * estimates by an occasional scan. For one thread, except {@link #get} and {@link #invalidate}.
+ * estimates by an occasional scan. For one thread, except {@link #get}, {@link #isStuck} and {@link
+ * #invalidate}.
  */
 final class CollectionSizes {
   /** The pause between scans grows with the store, so that they take a small share of the time. */
@@ -26,7 +29,14 @@ final class CollectionSizes {
   /** A smaller collection is scanned at each start. */
   private static final long STORED_MIN = 16 << 20;
 
+  /** A collection stays above this share of its limit only if nothing can be evicted. */
+  private static final double STUCK_FROM = 0.85;
+
+  /** The time in which retention undoes a sudden growth, as by a new index. */
+  private static final Duration STUCK_AFTER = Duration.ofSeconds(30);
+
   private final RetentionContext context;
+  private final Map<String, Instant> highSince = new ConcurrentHashMap<>();
   private final Map<String, Long> bytes = new ConcurrentHashMap<>();
   private volatile boolean isValid;
   private long position;
@@ -50,6 +60,12 @@ final class CollectionSizes {
 
   long get(CollectionVersion collection) {
     return withReserve(bytes.getOrDefault(collection.collectionId(), 0L));
+  }
+
+  /** Returns whether a collection has stayed close to its limit, so that nothing is removable. */
+  boolean isStuck(CollectionVersion collection) {
+    Instant since = highSince.get(collection.collectionId());
+    return since != null && since.plus(STUCK_AFTER).isBefore(context.clock().instant());
   }
 
   void add(CollectionVersion collection, long amount) {
@@ -94,6 +110,14 @@ final class CollectionSizes {
       }
       position = transaction.log().newestSeq();
     }
+    highSince.keySet().retainAll(bytes.keySet());
+    limits.forEach((collection, limit) -> {
+      if (get(collection) > limit * STUCK_FROM) {
+        highSince.putIfAbsent(collection.collectionId(), context.clock().instant());
+      } else {
+        highSince.remove(collection.collectionId());
+      }
+    });
     if (Collections.max(bytes.values()) >= STORED_MIN
         && changedBytes > storedChangedBytes + Math.max(scannedBytes, STORED_MIN) / 100) {
       store(limits.keySet());

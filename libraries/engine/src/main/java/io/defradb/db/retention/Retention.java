@@ -325,9 +325,7 @@ public final class Retention {
   public List<RetentionSummary> summaries() {
     try (Transaction transaction = context.database().begin(true)) {
       return readPolicies(transaction).entrySet().stream()
-          .map(it ->
-              RetentionSummary.read(
-                  context, transaction, it.getKey(), it.getValue(), sizes.get(it.getKey())))
+          .map(it -> RetentionSummary.read(context, transaction, it.getKey(), it.getValue(), sizes))
           .toList();
     }
   }

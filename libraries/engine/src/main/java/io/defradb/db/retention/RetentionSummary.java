@@ -33,7 +33,7 @@ public record RetentionSummary(
       Transaction transaction,
       CollectionVersion collection,
       RetentionPolicy policy,
-      long size) {
+      CollectionSizes sizes) {
     var records = new RetentionRecords(transaction, collection);
     return new RetentionSummary(
         collection.name(),
@@ -43,11 +43,14 @@ public record RetentionSummary(
         context.database().sizeLimits().cause(collection.collectionId()),
         String.join(" ", EvictionAudit.findings(transaction, collection)),
         records.awaitedKeeper(),
-        roomPercent(transaction, collection, policy, size));
+        roomPercent(transaction, collection, policy, sizes));
   }
 
   private static int roomPercent(
-      Transaction transaction, CollectionVersion collection, RetentionPolicy policy, long size) {
+      Transaction transaction,
+      CollectionVersion collection,
+      RetentionPolicy policy,
+      CollectionSizes sizes) {
     if (policy.maxBytes() == 0) {
       return 100;
     }
@@ -60,9 +63,8 @@ public record RetentionSummary(
         CollectionSizes.withReserve(
             (records.get(Figure.EXPIRING_MARKERS) + records.get(Figure.LASTING_MARKERS))
                 * Eviction.UNIT_BYTES);
-
-    double removable =
-        size > policy.maxBytes() * Rule.STUCK_FROM ? 0 : promised * Math.max(0, size - markers);
+    long size = sizes.get(collection);
+    double removable = sizes.isStuck(collection) ? 0 : promised * Math.max(0, size - markers);
     return (int) Math.max(0, Math.min(100, 100 - 100 * (size - removable) / policy.maxBytes()));
   }
 }

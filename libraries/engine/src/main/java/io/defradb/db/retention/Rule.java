@@ -26,9 +26,6 @@ enum Rule {
   /** Records the confirmations of all keepers, with which {@link #SIZE} evicts while offline. */
   PROMISE;
 
-  /** A collection stays above this share of its limit only if nothing can be evicted. */
-  static final double STUCK_FROM = 0.85;
-
   static final double CUTTING_FROM = 0.15;
   private static final double DROPPING_FROM = 0.9;
   private static final double STEP = 0.05;
