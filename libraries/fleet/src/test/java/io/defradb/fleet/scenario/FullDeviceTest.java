@@ -160,6 +160,45 @@ class FullDeviceTest {
     assertThat(report.toString().contains("set `confirmations: 1`")).isEqualTo(!isOneEnough);
   }
 
+  @Test
+  @Tag("long")
+  void givenARestoredHub_whenTheDeviceReturnsToItAndKeepsWriting_thenNoWriteIsRejected() {
+    String yaml = withSecondHub(YAML.formatted("up")).replace("1MB", "1MB, confirmations: 1");
+    SimulatedFleet.apply(fleet.hub, yaml);
+    fleet.joinHub("hub-b");
+    write(4_000);
+    var copy = fleet.hub.disk().copy();
+    write(500);
+    fleet.hub.kill();
+    write(1_000);
+
+    fleet.hub.disk().restore(copy);
+    fleet.network.delay(Duration.ofMillis(500), Duration.ofMillis(600));
+    fleet.hub.start();
+    write(2_500);
+    fleet.run(Duration.ofMinutes(3));
+
+    assertThat(fleet.hub.replica().state().get("Reading")).hasSize(written);
+  }
+
+  @Test
+  @Tag("long")
+  void givenANewIndex_whenItFillsTheLimitForAMoment_thenTheRoomDoesNotDip() {
+    write(2_000);
+    String indexed =
+        YAML.formatted("up")
+            .replace("value: Int, pad: String", "value: Int @index, pad: String @index");
+
+    fleet.network.delay(Duration.ofMillis(100), Duration.ofMillis(200));
+
+    SimulatedFleet.apply(fleet.hub, indexed);
+
+    for (int i = 0; i < 2_000; i++) {
+      fleet.run(Duration.ofMillis(10));
+      assertThat(device.retention().summaries()).allMatch(it -> it.roomPercent() > 70);
+    }
+  }
+
   private static String withSecondHub(String yaml) {
     return yaml.replace("{name: hub-a}", "{name: hub-a}, {name: hub-b}");
   }

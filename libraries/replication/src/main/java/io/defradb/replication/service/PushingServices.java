@@ -179,7 +179,7 @@ final class PushingServices implements AutoCloseable {
             audit,
             new AbsentReaders(host, transport.views),
             () -> transport.views.rules().members(),
-            recovery::isRecovering,
+            recovery::holdsEvictions,
             recovery::restoredSeq,
             truncated::hold);
     erasure.start();

@@ -120,6 +120,11 @@ public final class Forgotten {
     return policy != null && policy.options().contains(RetentionPolicy.Option.WRITE_ONCE);
   }
 
+  /** Returns whether a later write can create a forgotten document again, and needs its heads. */
+  public boolean areKeysRewritten() {
+    return collection.identity().hasKey() && !isWriteOnce();
+  }
+
   /** Returns the epoch second up to which the lasting markers have expired; 0 if none has. */
   public long untilLasting() {
     return records.get(Figure.LASTING_EXPIRED_UNTIL);

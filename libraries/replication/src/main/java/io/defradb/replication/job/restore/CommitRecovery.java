@@ -123,6 +123,15 @@ public final class CommitRecovery implements ConnectionListener {
     return target == null || target.state.isAwaited();
   }
 
+  /**
+   * Returns whether evictions wait for a target. They do not wait for a target that is added after
+   * the recovery of the node, because a device that changes its hub must keep writing.
+   */
+  public boolean holdsEvictions(PeerId peer) {
+    TargetRecovery target = targets.get(peer);
+    return target == null ? !deletions.hasEnded() : target.isFirst && target.state.isAwaited();
+  }
+
   /** Returns the log position up to which own writes precede all commits that may be lost. */
   public long restoredSeq(Transaction transaction) {
     return isReplacing(transaction.local()) ? 0 : commitReturn.lostWrites().restoredSeq();

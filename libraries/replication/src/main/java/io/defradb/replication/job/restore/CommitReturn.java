@@ -86,7 +86,7 @@ public record CommitReturn(
         && transaction
             .catalog()
             .activeById(commit.collectionId())
-            .filter(it -> !it.identity().hasKey() || new Forgotten(transaction, it).isWriteOnce())
+            .filter(it -> !new Forgotten(transaction, it).areKeysRewritten())
             .filter(it -> new Forgotten(transaction, it).has(Forgotten.Cause.EXPIRY))
             .filter(it -> transaction.commits().tip(it, docId).isEmpty())
             .isPresent();
@@ -192,8 +192,9 @@ public record CommitReturn(
                 new DocumentHeads(commit.document(), List.of(commit.cid().toString()), List.of()))
             .toList();
     List<SentCommit> inherited = lost.stream().filter(it -> !isStored(it)).toList();
-    return new PacedFetch(fetcher, peer, collection)
-        .fetch(documents)
+    var paced = new PacedFetch(fetcher.returns(), peer, collection);
+    return fetcher
+        .fetch((from, version, wanted) -> paced.fetch(wanted), peer, collection, documents)
         .thenApplyAsync(
             results -> {
               boolean hasAll = fetched(peer, collection, lost, results);

@@ -3,7 +3,7 @@ package io.defradb.replication.job.restore;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.DocumentHeads;
 import io.defradb.replication.FetchedDocument;
-import io.defradb.replication.job.retention.FetchFilter;
+import io.defradb.replication.job.retention.DocumentReturns;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.util.List;
@@ -13,46 +13,47 @@ import java.util.concurrent.CompletionStage;
 /**
  * Fetches documents when retention has freed space for them. A merge cannot wait at a size limit as
  * a local write does, so the fetch waits, and continues after a merge has met the limit, or a cut
- * of its document.
+ * of its document. Retention can itself wait for the recovery, so an empty fetch does not wait.
  */
-record PacedFetch(FetchFilter fetcher, PeerId peer, CollectionVersion collection) {
+record PacedFetch(DocumentReturns returns, PeerId peer, CollectionVersion collection) {
   private static final Duration PAUSE = Duration.ofMillis(250);
 
   /** The budget of pauses. A failure while no space is being freed leaves a quarter of it. */
   private static final int PAUSES_MAX = 120;
 
   CompletionStage<List<FetchedDocument>> fetch(List<DocumentHeads> documents) {
-    if (!fetcher.returns().retention().capacity().isLimited(collection)) {
-      return fetcher.fetch(peer, collection, documents);
+    if (documents.isEmpty() || !returns.retention().capacity().isLimited(collection)) {
+      return returns.fetcher().fetch(peer, collection, documents);
     }
     return isFreeing() ? fetchLater(documents, PAUSES_MAX) : attempt(documents, PAUSES_MAX);
   }
 
   private CompletionStage<List<FetchedDocument>> attempt(
       List<DocumentHeads> documents, int pauses) {
-    return fetcher
+    return returns
+        .fetcher()
         .fetch(peer, collection, documents)
         .thenComposeAsync(
             results ->
                 pauses > 0 && results.stream().anyMatch(it -> !it.error().isEmpty())
                     ? fetchLater(documents, isFreeing() ? pauses : pauses / 4)
                     : CompletableFuture.completedFuture(results),
-            fetcher.returns().workers());
+            returns.workers());
   }
 
   private CompletionStage<List<FetchedDocument>> fetchLater(
       List<DocumentHeads> documents, int pauses) {
     var paused = new CompletableFuture<Void>();
-    fetcher.returns().host().loop().schedule(PAUSE, () -> paused.complete(null));
+    returns.host().loop().schedule(PAUSE, () -> paused.complete(null));
     return paused.thenComposeAsync(
         done ->
             pauses > 1 && isFreeing()
                 ? fetchLater(documents, pauses - 1)
                 : attempt(documents, pauses - 1),
-        fetcher.returns().workers());
+        returns.workers());
   }
 
   private boolean isFreeing() {
-    return fetcher.returns().retention().capacity().isFreeing(collection);
+    return returns.retention().capacity().isFreeing(collection);
   }
 }

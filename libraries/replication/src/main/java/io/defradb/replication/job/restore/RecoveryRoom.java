@@ -198,11 +198,10 @@ final class RecoveryRoom {
         .filter(any -> transaction.commits().entry(commit.cid()).isEmpty());
   }
 
-  /** A write of a key must follow the key's heads, unless no key is written again. */
   private static boolean mayBeLeftOut(
       CollectionVersion collection, DocId docId, Transaction transaction) {
     var forgotten = new Forgotten(transaction, collection);
-    return (!collection.identity().hasKey() || forgotten.isWriteOnce())
+    return !forgotten.areKeysRewritten()
         && switch (forgotten.of(docId)) {
           case NEVER_SEEN, UNKNOWN -> true;
           case STORED, CUT, EVICTED, ERASED -> false;

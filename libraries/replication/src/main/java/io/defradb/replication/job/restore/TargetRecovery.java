@@ -47,13 +47,13 @@ final class TargetRecovery {
   /** Completes when this run knows where it begins in the target's log. */
   final CompletableFuture<Boolean> started = new CompletableFuture<>();
 
+  /** Whether no other target had completed the recovery when this target was added. */
+  final boolean isFirst;
+
   private final Node node;
   private final SignedHeads.Search search;
   private final Database database;
   private final Executor workers;
-
-  /** Whether no other target had completed the recovery when this target was added. */
-  private final boolean isFirst;
 
   /** The newest position in any target's log when the first pass began. */
   private volatile @Nullable Bytes signedFrom;

@@ -28,9 +28,10 @@
  * target has not been asked, or while its commits are being fetched.
  *
  * <p><b>The recovery of the node ends with that of any target,</b> because another target may be
- * away for good. The other targets are still asked, and their commits are fetched and judged. A
- * target that cannot list ends it with the first batch of its search, because a search can never
- * prove that it has found everything. The search itself continues at each poll.
+ * away for good. The other targets are still asked, and their commits are fetched and judged, but
+ * no eviction waits for a target that is added later. A target that cannot list ends it with the
+ * first batch of its search, because a search can never prove that it has found everything. The
+ * search itself continues at each poll.
  *
  * <p><b>A replacing device differs from a restored device in its list.</b> An operator gives it the
  * name of a revoked device, and the hub then also lists that predecessor's changes of keyed

@@ -53,7 +53,15 @@ public record FetchFilter(
   @Override
   public CompletionStage<List<FetchedDocument>> fetch(
       PeerId peer, CollectionVersion collection, List<DocumentHeads> documents) {
-    DocumentFetcher fetcher = returns.fetcher();
+    return fetch(returns.fetcher(), peer, collection, documents);
+  }
+
+  /** Does the same with another fetcher, which gets only the documents that are not skipped. */
+  public CompletionStage<List<FetchedDocument>> fetch(
+      DocumentFetcher fetcher,
+      PeerId peer,
+      CollectionVersion collection,
+      List<DocumentHeads> documents) {
     Set<DocumentHeads> skipped = new HashSet<>();
     List<DocumentHeads> unknown = new ArrayList<>();
     long until;
@@ -81,7 +89,7 @@ public record FetchFilter(
     if (unknown.isEmpty()) {
       return skipped.isEmpty()
           ? fetcher.fetch(peer, collection, documents)
-          : fetchRest(peer, collection, documents, skipped);
+          : fetchRest(fetcher, peer, collection, documents, skipped);
     }
     return olderThan(until, peer, collection, unknown)
         .thenComposeAsync(
@@ -90,7 +98,7 @@ public record FetchFilter(
               if (warnings != null) {
                 warn(warnings, collection, old);
               }
-              return fetchRest(peer, collection, documents, skipped);
+              return fetchRest(fetcher, peer, collection, documents, skipped);
             },
             returns.workers());
   }
@@ -178,14 +186,14 @@ public record FetchFilter(
             commits.size());
   }
 
-  private CompletionStage<List<FetchedDocument>> fetchRest(
+  private static CompletionStage<List<FetchedDocument>> fetchRest(
+      DocumentFetcher fetcher,
       PeerId peer,
       CollectionVersion collection,
       List<DocumentHeads> documents,
       Set<DocumentHeads> skipped) {
     List<DocumentHeads> wanted = documents.stream().filter(it -> !skipped.contains(it)).toList();
-    return returns
-        .fetcher()
+    return fetcher
         .fetch(peer, collection, wanted)
         .thenApply(fetched -> {
           Iterator<FetchedDocument> rest = fetched.iterator();
