@@ -160,7 +160,7 @@ public final class CommitRecovery implements ConnectionListener {
         peer, any -> new TargetRecovery(node, peer, signedHeads.new Search(peer, startSeq)));
   }
 
-  /** Returns whether a hub has told this node that it replaces another device. */
+  /** Returns whether this node has stored a position in a list of a predecessor's commits. */
   public static boolean isReplacing(LocalState local) {
     return new RecoveryRecords(local).hasPredecessors();
   }

@@ -127,7 +127,7 @@ final class RecoveryState {
 
   /**
    * A failure also ends the wait, because only an eviction may remove its cause. With {@code
-   * isPeerGone}, the wait continues until the peer is back.
+   * isPeerGone}, which only the pass over a list sets, the wait continues until the peer is back.
    */
   synchronized void fetchEnded(boolean isPeerGone) {
     isAwaited = isPeerGone;

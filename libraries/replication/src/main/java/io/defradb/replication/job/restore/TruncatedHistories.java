@@ -95,7 +95,8 @@ public final class TruncatedHistories {
   }
 
   /**
-   * Keeps retention from evicting a created key before a peer was asked about it. Reads the store.
+   * Keeps retention from evicting a created key before a connected peer was asked about it. An
+   * offline node evicts, because it must keep writing. Reads the store.
    */
   public Optional<RetentionPeers.Hold> hold(Transaction transaction, CollectionVersion collection) {
     if (!hasExpiredKeys(transaction, collection)

@@ -25,7 +25,10 @@
  *
  * <p><b>Local writes are accepted throughout.</b> Pushes wait for up to three seconds. The node's
  * own checks, and the eviction of a document whose write may have to be repeated, wait while a
- * target has not been asked, or while its commits are being fetched.
+ * target has not been asked, or while its commits are being fetched. That wait has no time limit. A
+ * check waits only for its own peer. An eviction waits for every target that the node pushes to,
+ * but only if this node has changed the document since its start, and no keeper has promised to
+ * keep it.
  *
  * <p><b>The recovery of the node ends with that of any target,</b> because another target may be
  * away for good. The other targets are still asked, and their commits are fetched and judged, but
@@ -38,10 +41,10 @@
  * documents. A restored device gets its own commits since its copy.
  *
  * <p><b>After a kill, the work is repeated.</b> The phases are in memory. {@code RecoveryRecords}
- * has the positions, and a position passes a commit only after it has been judged, or left out on
- * purpose: it is evicted or summarized, or would become public. A commit that was fetched before
- * the kill is therefore listed and judged again. A write of the earlier run may then be reported
- * instead of written again, because its order is no longer certain.
+ * has the positions, and a position in a target's log passes a commit only after it has been
+ * judged, or left out on purpose: it is evicted or summarized, or would become public. A commit
+ * that was fetched before the kill is therefore listed and judged again. A write of the earlier run
+ * may then be reported instead of written again, because its order is no longer certain.
  *
  * <p>No status shows the progress. The log names the number of fetched documents, and these
  * notices, which {@code defradb fleet status} shows, report what could not be repaired:
