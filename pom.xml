@@ -4,7 +4,7 @@
 
   <groupId>io.defradb</groupId>
   <artifactId>defradb-parent</artifactId>
-  <version>0.4.0-SNAPSHOT</version>
+  <version>0.5.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>DefraDB for the JVM</name>
   <description>A DefraDB node in Java, and its Kafka connectors.</description>

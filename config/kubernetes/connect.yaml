@@ -17,17 +17,17 @@ spec:
     pod:
       tmpDirSizeLimit: 2Gi # the Iceberg connector writes each upload there first
   build:
-    output: {type: docker, image: registry.example/defradb-connect:0.4.0}
+    output: {type: docker, image: registry.example/defradb-connect:0.5.0}
     plugins:
       - name: defradb-source
         artifacts:
-          - {type: zip, url: "https://files.example.org/defradb-kafka-connect-source-0.4.0.zip"}
+          - {type: zip, url: "https://files.example.org/defradb-kafka-connect-source-0.5.0.zip"}
       - name: defradb-sink
         artifacts:
-          - {type: zip, url: "https://files.example.org/defradb-kafka-connect-sink-0.4.0.zip"}
+          - {type: zip, url: "https://files.example.org/defradb-kafka-connect-sink-0.5.0.zip"}
       - name: defradb-iceberg
         artifacts:
-          - {type: zip, url: "https://files.example.org/defradb-kafka-connect-iceberg-0.4.0.zip"}
+          - {type: zip, url: "https://files.example.org/defradb-kafka-connect-iceberg-0.5.0.zip"}
 ---
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaConnector

@@ -31,7 +31,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: defradb
-          image: registry.example/defradb:0.4.0
+          image: registry.example/defradb:0.5.0
           args: [start, --peers-on-api, --no-mdns, --durability=sync]
           env:
             - name: DEFRA_KEYRING_SECRET

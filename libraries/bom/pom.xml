@@ -5,7 +5,7 @@
   <!-- Without the parent, whose versions of other libraries are no concern of those who import this. -->
   <groupId>io.defradb</groupId>
   <artifactId>defradb-bom</artifactId>
-  <version>0.4.0-SNAPSHOT</version>
+  <version>0.5.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>DefraDB versions</name>
   <description>One version for all DefraDB libraries of a project.</description>

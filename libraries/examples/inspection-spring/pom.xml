@@ -13,7 +13,7 @@
   <version>1</version>
 
   <properties>
-    <defradb.version>0.4.0-SNAPSHOT</defradb.version>
+    <defradb.version>0.5.0-SNAPSHOT</defradb.version>
   </properties>
 
   <repositories>

@@ -6,7 +6,7 @@
   <version>1</version>
 
   <properties>
-    <defradb.version>0.4.0-SNAPSHOT</defradb.version>
+    <defradb.version>0.5.0-SNAPSHOT</defradb.version>
     <maven.compiler.source>17</maven.compiler.source>
     <maven.compiler.target>17</maven.compiler.target>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>

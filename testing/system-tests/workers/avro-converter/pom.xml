@@ -5,7 +5,7 @@
   <!-- Without the parent: its versions must not reach a plugin of others. -->
   <groupId>io.defradb</groupId>
   <artifactId>worker-avro-converter</artifactId>
-  <version>0.4.0-SNAPSHOT</version>
+  <version>0.5.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Avro converter</name>
   <description>A plugin folder with Apicurio's Avro converter, for the test of the source's schemas.</description>

@@ -5,7 +5,7 @@
   <!-- Without the parent: its versions of Kafka and of what Kafka needs must not reach an older worker. -->
   <groupId>io.defradb</groupId>
   <artifactId>worker-kafka-4.1</artifactId>
-  <version>0.4.0-SNAPSHOT</version>
+  <version>0.5.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Connect worker of Kafka 4.1</name>
   <description>The class path of a Connect worker of Kafka 4.1, for the test of the plugins.</description>

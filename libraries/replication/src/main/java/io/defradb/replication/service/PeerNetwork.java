@@ -46,7 +46,7 @@ public final class PeerNetwork implements AutoCloseable {
   private static final Logger LOG = Loggers.get("net");
 
   /** The version that this software reports to peers. */
-  public static final String VERSION = "0.4.0";
+  public static final String VERSION = "0.5.0";
 
   static final String AGENT = "defradb-jvm@" + VERSION;
   private static final int LOOPS_MAX = 4;
