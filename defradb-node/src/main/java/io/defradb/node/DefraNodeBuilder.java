@@ -29,7 +29,7 @@ public final class DefraNodeBuilder {
   private final List<String> peers = new ArrayList<>();
   private @Nullable Path directory;
   private NodeConfig.@Nullable KeyringFolder keyring;
-  private NodeConfig.Durability durability = NodeConfig.Durability.OS;
+  private NodeConfig.Durability durability = NodeConfig.Durability.SYNC;
   private String httpHost = "127.0.0.1";
   private int httpPort;
   private NodeConfig.@Nullable Tls tls;
@@ -53,7 +53,7 @@ public final class DefraNodeBuilder {
     return this;
   }
 
-  /** Sets the failure that an acknowledged write survives; by default a crash of the process. */
+  /** Sets the failure that an acknowledged write survives; by default a power failure. */
   public DefraNodeBuilder durability(NodeConfig.Durability durability) {
     this.durability = durability;
     return this;

@@ -41,9 +41,6 @@ public final class RestoredConfig {
         saved.compute(setting.key(), (key, any) -> later.get(key));
       }
     }
-    if (!SecuritySettings.isDefault(later, Setting.DURABILITY)) {
-      saved.put(Setting.DURABILITY.key(), SecuritySettings.text(later, Setting.DURABILITY));
-    }
   }
 
   /**
@@ -162,10 +159,7 @@ public final class RestoredConfig {
     List<String> added = new ArrayList<>();
     // The store decides whether node access control is enabled.
     for (Setting setting :
-        Stream.concat(
-                SecuritySettings.ALL.stream().filter(it -> it != Setting.NODE_ACP),
-                Stream.of(Setting.DURABILITY))
-            .toList()) {
+        SecuritySettings.ALL.stream().filter(it -> it != Setting.NODE_ACP).toList()) {
       String original = SecuritySettings.text(saved, setting);
       String own = SecuritySettings.text(values, setting);
       if (isSame(setting, own, original)) {

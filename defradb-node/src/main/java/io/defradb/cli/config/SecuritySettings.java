@@ -141,7 +141,6 @@ final class SecuritySettings {
               && (Quantities.parseAge(own).isZero()
                   || Quantities.parseAge(own).compareTo(Quantities.parseAge(wanted)) > 0);
       case AUDIT_LEVEL -> isSet && !own.equals("read");
-      case DURABILITY -> isSet && isDefault(file, setting);
       default -> isSet && LOGINS.contains(setting) && isDefault(file, setting);
     };
   }

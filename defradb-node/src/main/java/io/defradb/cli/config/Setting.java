@@ -184,8 +184,8 @@ public enum Setting {
   DURABILITY(
       "datastore.durability",
       "durability",
-      "os",
-      "Acknowledged writes survive: os = process crash, sync = power failure"),
+      "sync",
+      "Acknowledged writes survive: sync = power failure, os = only a crash of the process"),
   MAX_TXN_RETRIES(
       "datastore.maxtxnretries", "max-txn-retries", 5L, "Retries of a conflicting transaction"),
   NO_ENCRYPTION(

@@ -437,8 +437,7 @@ public final class Settings {
    * config.yaml} does not.
    */
   public List<String> unstoredProtections() {
-    return Stream.concat(
-            SecuritySettings.PROTECTIONS.stream(), Stream.of(Setting.TLS, Setting.DURABILITY))
+    return Stream.concat(SecuritySettings.PROTECTIONS.stream(), Stream.of(Setting.TLS))
         .filter(it ->
             Files.exists(configFile())
                 && !isFromFile(it)

@@ -37,7 +37,7 @@ public final class EmbeddedDatabaseBuilder {
   private @Nullable Path directory;
   private @Nullable Bytes encryptionKey;
   private @Nullable Identity identity;
-  private Durability durability = Durability.OS;
+  private Durability durability = Durability.SYNC;
   private long cacheBytes = StoreLocation.CACHE_BYTES_MIN;
   private boolean isLossAccepted;
   private boolean signsWholeCommits;
@@ -101,9 +101,9 @@ public final class EmbeddedDatabaseBuilder {
   }
 
   /**
-   * Chooses whether each change is synced to disk before its method returns. Without this, the
-   * changes of the last second can be lost if the machine loses power, but not if only the process
-   * ends.
+   * Chooses whether each change is synced to disk before its method returns, which is the default.
+   * Without this, the changes of the last second can be lost if the machine loses power, but not if
+   * only the process ends.
    */
   public EmbeddedDatabaseBuilder syncWrites(boolean isSynced) {
     this.durability = isSynced ? Durability.SYNC : Durability.OS;

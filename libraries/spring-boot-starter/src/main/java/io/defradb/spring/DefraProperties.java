@@ -43,7 +43,7 @@ public record DefraProperties(
     @Nullable String directory,
     boolean inMemory,
     @Nullable String encryptionKey,
-    boolean syncWrites,
+    @DefaultValue("true") boolean syncWrites,
     @Nullable String identityKey,
     @Nullable URI url,
     @DefaultValue("5s") Duration connectTimeout,
@@ -71,7 +71,7 @@ public record DefraProperties(
     if (url == null || !url.toString().matches("(?i)https?://.+")) {
       throw invalid("defradb.url must begin with http:// or https://");
     }
-    if (directory != null || inMemory || encryptionKey != null || syncWrites) {
+    if (directory != null || inMemory || encryptionKey != null || !syncWrites) {
       throw invalid(
           "remove either defradb.url or the properties of an embedded database: directory,"
               + " in-memory, encryption-key and sync-writes");
