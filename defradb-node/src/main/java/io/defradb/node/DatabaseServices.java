@@ -1,5 +1,6 @@
 package io.defradb.node;
 
+import io.defradb.acp.PublicDocuments;
 import io.defradb.acp.NodeAccess;
 import io.defradb.crypto.PrivateKey;
 import io.defradb.db.Database;
@@ -126,7 +127,9 @@ final class DatabaseServices implements AutoCloseable {
       NodeConfig config, NodeKeys keys, KeyValueStore files) {
     PrivateKey account = keys.account();
     try {
-      return account == null ? null : SourceHubSetup.open(config.acp().sourceHub(), account);
+      return account == null
+          ? null
+          : SourceHubSetup.open(config.acp().sourceHub(), account, publicDocuments(config));
     } catch (RuntimeException failure) {
       files.close();
       throw failure;
@@ -147,7 +150,12 @@ final class DatabaseServices implements AutoCloseable {
         config.acp().documentType().equals("local"),
         new PolicyText(),
         JsonFilters::parse,
-        Runtime.getRuntime()::gc);
+        Runtime.getRuntime()::gc,
+        publicDocuments(config));
+  }
+
+  private static PublicDocuments publicDocuments(NodeConfig config) {
+    return PublicDocuments.allowedIf(config.acp().allowsPublicDocuments());
   }
 
   /** Returns the places for backups, after removing what killed exports have left there. */

@@ -1,5 +1,6 @@
 package io.defradb.node;
 
+import io.defradb.acp.NodeAccess;
 import io.defradb.api.PublicApi;
 import io.defradb.crypto.KeyType;
 import io.defradb.error.DefraException;
@@ -38,6 +39,7 @@ public final class DefraNodeBuilder {
   private boolean hasConsole;
   private boolean hasKeyExchange;
   private boolean isDevelopment;
+  private boolean allowsPublicDocuments;
 
   DefraNodeBuilder() {}
 
@@ -84,6 +86,15 @@ public final class DefraNodeBuilder {
   /** Enables node access control, with the identity that owns the node. */
   public DefraNodeBuilder owner(Identity owner) {
     this.owner = owner;
+    return this;
+  }
+
+  /**
+   * Lets callers without an identity create documents of types with a policy. Everybody can read,
+   * update and delete these documents.
+   */
+  public DefraNodeBuilder allowPublicDocuments() {
+    allowsPublicDocuments = true;
     return this;
   }
 
@@ -153,7 +164,13 @@ public final class DefraNodeBuilder {
                 /* hasRelay= */ false,
                 hasKeyExchange,
                 REPLICATOR_BACKOFF),
-            new NodeConfig.Acp(owner != null, "local", owner),
+            new NodeConfig.Acp(
+                owner != null,
+                "local",
+                owner,
+                NodeAccess.Scope.NODE,
+                NodeConfig.SourceHub.DEFAULT,
+                allowsPublicDocuments),
             TRANSACTION_RETRIES_MAX,
             isDevelopment,
             /* nativeDirectory= */ null),

@@ -460,20 +460,23 @@ public record NodeConfig(
    * @param identity the identity that starts the node
    * @param scope operations that need a relation to the node
    * @param sourceHub the chain; used with {@code source-hub} only
+   * @param allowsPublicDocuments whether callers without an identity may create documents of types
+   *     with a policy. Everybody can read and change these documents
    */
   public record Acp(
       boolean isNodeEnabled,
       String documentType,
       @Nullable Identity identity,
       NodeAccess.Scope scope,
-      SourceHub sourceHub) {
+      SourceHub sourceHub,
+      boolean allowsPublicDocuments) {
     /** Creates a configuration with the default chain. */
     public Acp(
         boolean isNodeEnabled,
         String documentType,
         @Nullable Identity identity,
         NodeAccess.Scope scope) {
-      this(isNodeEnabled, documentType, identity, scope, SourceHub.DEFAULT);
+      this(isNodeEnabled, documentType, identity, scope, SourceHub.DEFAULT, false);
     }
 
     /**
@@ -482,6 +485,11 @@ public record NodeConfig(
      */
     public Acp(boolean isNodeEnabled, String documentType, @Nullable Identity identity) {
       this(isNodeEnabled, documentType, identity, NodeAccess.Scope.NODE);
+    }
+
+    /** Returns a copy that allows public documents. */
+    public Acp withPublicDocuments() {
+      return new Acp(isNodeEnabled, documentType, identity, scope, sourceHub, true);
     }
 
     boolean usesSourceHub() {

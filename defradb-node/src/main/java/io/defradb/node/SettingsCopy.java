@@ -93,6 +93,7 @@ final class SettingsCopy {
     values.put("api.backup-dir", orEmpty(api.backupFolder()));
     values.put("api.consoledisabled", !api.hasConsole());
     values.put("acp.document.type", config.acp().documentType());
+    values.put("acp.document.allow-public", config.acp().allowsPublicDocuments());
     values.put("acp.node.scope", word(config.acp().scope()));
     values.put("net.p2pdisabled", !config.net().isEnabled());
     if (config.net().isEnabled()) {

@@ -1,5 +1,6 @@
 package io.defradb.node;
 
+import io.defradb.acp.PublicDocuments;
 import io.defradb.crypto.PrivateKey;
 import io.defradb.db.ExternalAccess;
 import io.defradb.engine.DaemonThreads;
@@ -18,7 +19,8 @@ final class SourceHubSetup {
    * @param account the key of the account that pays for transactions
    * @throws DefraException INVALID_CONFIG
    */
-  static ExternalAccess open(NodeConfig.SourceHub config, PrivateKey account) {
+  static ExternalAccess open(
+      NodeConfig.SourceHub config, PrivateKey account, PublicDocuments publicDocuments) {
     try {
       return SourceHubAccess.create(
           new SourceHubSettings(
@@ -27,7 +29,8 @@ final class SourceHubSetup {
               config.cometRpcAddress(),
               config.profile(),
               config.fee(),
-              config.cacheTime()),
+              config.cacheTime(),
+              publicDocuments),
           account,
           new DaemonThreads("sourcehub"));
     } catch (NoClassDefFoundError missing) {

@@ -49,6 +49,7 @@ final class SecuritySettings {
           Setting.NO_CONSOLE,
           Setting.NO_P2P,
           Setting.KEY_EXCHANGE,
+          Setting.ALLOW_PUBLIC_DOCUMENTS,
           Setting.DEVELOPMENT);
 
   /** The settings that together give the API its certificate. */
@@ -126,7 +127,7 @@ final class SecuritySettings {
     String wanted = text(original, setting);
     boolean isSet = !isDefault(original, setting);
     return switch (setting) {
-      case DEVELOPMENT -> isOn(file, setting) && !isOn(original, setting);
+      case DEVELOPMENT, ALLOW_PUBLIC_DOCUMENTS -> isOn(file, setting) && !isOn(original, setting);
       case NO_P2P, NO_CONSOLE -> isOn(original, setting) && !isOn(file, setting);
       case KEY_EXCHANGE -> !isSet;
       case ALLOWED_HOSTS ->

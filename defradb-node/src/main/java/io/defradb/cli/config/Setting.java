@@ -11,6 +11,11 @@ import org.jspecify.annotations.Nullable;
  * config.yaml}, flag, default and help text. The constants are in the order of that file.
  */
 public enum Setting {
+  ALLOW_PUBLIC_DOCUMENTS(
+      "acp.document.allow-public",
+      "allow-public-documents",
+      false,
+      "Callers without an identity may create documents of types with a policy; everybody can read and change them"),
   SOURCE_HUB_ADDRESS(
       "acp.document.sourcehub.address",
       "source-hub-address",

@@ -73,6 +73,7 @@ public final class Settings {
           Setting.ACME_CA_FILE,
           Setting.ACME_DIRECTORY,
           Setting.ACME_HTTP_ADDRESS,
+          Setting.ALLOW_PUBLIC_DOCUMENTS,
           Setting.ALLOWED_HOSTS,
           Setting.TOKEN_AUDIENCES,
           Setting.AUDIT_LEVEL,

@@ -83,7 +83,7 @@ class DocumentAccessTest {
         stored.store(),
         stored.keys(),
         stored.net(),
-        new NodeConfig.Acp(false, documentType, null),
+        new NodeConfig.Acp(false, documentType, null).withPublicDocuments(),
         5,
         true,
         null);

@@ -111,7 +111,7 @@ final class ChainNode implements AutoCloseable {
         other.store(),
         other.keys(),
         hasNetwork ? TestNodes.networked(root, List.of(peers)).net() : other.net(),
-        new NodeConfig.Acp(false, acpType, null, NodeAccess.Scope.NODE, sourceHub),
+        new NodeConfig.Acp(false, acpType, null, NodeAccess.Scope.NODE, sourceHub, true),
         5,
         true,
         null);

@@ -231,7 +231,12 @@ class SourceHubTest extends ChainTests {
         open.api().with(new LoginSettings(true, Duration.ofHours(1), null, null), null);
     var acp =
         new NodeConfig.Acp(
-            true, "source-hub", ANN.identity(), NodeAccess.Scope.NODE, open.acp().sourceHub());
+            true,
+            "source-hub",
+            ANN.identity(),
+            NodeAccess.Scope.NODE,
+            open.acp().sourceHub(),
+            false);
     node.start(
         new NodeConfig(
             open.rootDirectory(), api, open.store(), open.keys(), open.net(), acp, 5, true, null));

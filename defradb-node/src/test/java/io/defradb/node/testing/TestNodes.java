@@ -131,7 +131,7 @@ public final class TestNodes {
         null);
   }
 
-  /** Returns the configuration with document access control enabled. */
+  /** Returns the configuration with document access control, and public documents. */
   public static NodeConfig protecting(NodeConfig open) {
     return new NodeConfig(
         open.rootDirectory(),
@@ -139,7 +139,7 @@ public final class TestNodes {
         open.store(),
         open.keys(),
         open.net(),
-        new NodeConfig.Acp(false, "local", null),
+        new NodeConfig.Acp(false, "local", null).withPublicDocuments(),
         5,
         true,
         null);

@@ -1,5 +1,6 @@
 package io.defradb.embedded;
 
+import io.defradb.acp.PublicDocuments;
 import io.defradb.api.PublicApi;
 import io.defradb.db.backup.UnfinishedExports;
 import io.defradb.db.feed.Feed;
@@ -41,6 +42,7 @@ public final class EmbeddedDatabaseBuilder {
   private long cacheBytes = StoreLocation.CACHE_BYTES_MIN;
   private boolean isLossAccepted;
   private boolean signsWholeCommits;
+  private PublicDocuments publicDocuments = PublicDocuments.REJECTED;
 
   EmbeddedDatabaseBuilder() {
     JavaModules.requireClasses(
@@ -87,6 +89,15 @@ public final class EmbeddedDatabaseBuilder {
    */
   public EmbeddedDatabaseBuilder signingKey(byte[] key) {
     this.identity = Identity.fromStored(key.clone());
+    return this;
+  }
+
+  /**
+   * Chooses whether a database without a {@link #signingKey} may create documents in collections
+   * with an access policy. They have no owner, so everybody may read, update and delete them.
+   */
+  public EmbeddedDatabaseBuilder allowPublicDocuments(boolean isAllowed) {
+    this.publicDocuments = PublicDocuments.allowedIf(isAllowed);
     return this;
   }
 
@@ -149,7 +160,8 @@ public final class EmbeddedDatabaseBuilder {
             true,
             new PolicyText(),
             JsonFilters::parse,
-            () -> {});
+            () -> {},
+            publicDocuments);
     var events = new EventBus();
     InstantSource clock = InstantSource.system();
     var random = new SecureRandom();

@@ -1,5 +1,6 @@
 package io.defradb.engine;
 
+import io.defradb.acp.PublicDocuments;
 import io.defradb.acp.policy.PolicyParser;
 import io.defradb.crypto.Signer;
 import io.defradb.db.retention.Retention;
@@ -28,7 +29,29 @@ public record EngineSettings(
     boolean hasPolicies,
     PolicyParser policyParser,
     Retention.Filters filters,
-    Runnable afterLoad) {
+    Runnable afterLoad,
+    PublicDocuments publicDocuments) {
+  /** Creates settings that reject public documents. */
+  public EngineSettings(
+      StoreLocation location,
+      Durability durability,
+      @Nullable Bytes encryptionKey,
+      @Nullable Signer signer,
+      boolean hasPolicies,
+      PolicyParser policyParser,
+      Retention.Filters filters,
+      Runnable afterLoad) {
+    this(
+        location,
+        durability,
+        encryptionKey,
+        signer,
+        hasPolicies,
+        policyParser,
+        filters,
+        afterLoad,
+        PublicDocuments.REJECTED);
+  }
 
   /** Does not show the keys. */
   @Override

@@ -48,7 +48,8 @@ final class WriteSetup {
         new BlockFactory(settings.signer(), idleCoreExecutor),
         indexes(store),
         WriteRandom.of(random),
-        new LocalAccessControl(settings.hasPolicies(), clock, settings.policyParser()),
+        new LocalAccessControl(
+            settings.hasPolicies(), settings.publicDocuments(), clock, settings.policyParser()),
         clock,
         embedder());
   }

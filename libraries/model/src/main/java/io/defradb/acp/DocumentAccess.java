@@ -46,7 +46,8 @@ public interface DocumentAccess extends PolicyCheck {
 
   /**
    * Registers a new document. If the collection has a policy, a principal with an identity becomes
-   * its owner.
+   * its owner. Throws FORBIDDEN for any other principal, unless {@link PublicDocuments} are
+   * allowed.
    */
   void registerCreated(Principal principal, CollectionVersion collection, DocId docId);
 

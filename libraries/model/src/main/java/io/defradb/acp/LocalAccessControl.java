@@ -9,6 +9,7 @@ import java.time.InstantSource;
  */
 public final class LocalAccessControl implements AccessControl {
   private final boolean isOffered;
+  private final PublicDocuments publicDocuments;
   private final InstantSource clock;
   private final PolicyCache policies;
 
@@ -17,15 +18,20 @@ public final class LocalAccessControl implements AccessControl {
    *     RightsStore#enable} is called
    * @param parser reads new and stored policies
    */
-  public LocalAccessControl(boolean isOffered, InstantSource clock, PolicyParser parser) {
+  public LocalAccessControl(
+      boolean isOffered,
+      PublicDocuments publicDocuments,
+      InstantSource clock,
+      PolicyParser parser) {
     this.isOffered = isOffered;
+    this.publicDocuments = publicDocuments;
     this.clock = clock;
     this.policies = new PolicyCache(parser);
   }
 
   @Override
   public DocumentAccess within(AccessStore store) {
-    return new LocalDocumentAccess(store, isOffered, clock, policies);
+    return new LocalDocumentAccess(store, isOffered, publicDocuments, clock, policies);
   }
 
   @Override

@@ -29,14 +29,20 @@ final class LocalDocumentAccess implements DocumentAccess {
 
   private final AccessStore store;
   private final boolean isOffered;
+  private final PublicDocuments publicDocuments;
   private final InstantSource clock;
   private final PolicyCache cache;
   private final Map<String, StoredPolicy> policies = new HashMap<>();
 
   LocalDocumentAccess(
-      AccessStore store, boolean isOffered, InstantSource clock, PolicyCache cache) {
+      AccessStore store,
+      boolean isOffered,
+      PublicDocuments publicDocuments,
+      InstantSource clock,
+      PolicyCache cache) {
     this.store = store;
     this.isOffered = isOffered;
+    this.publicDocuments = publicDocuments;
     this.clock = clock;
     this.cache = cache;
   }
@@ -114,6 +120,7 @@ final class LocalDocumentAccess implements DocumentAccess {
 
   @Override
   public void registerCreated(Principal principal, CollectionVersion collection, DocId docId) {
+    publicDocuments.checkCreate(principal, collection);
     CollectionVersion.Policy link = collection.policy();
     if (link == null || principal.isAnonymous()) {
       return;

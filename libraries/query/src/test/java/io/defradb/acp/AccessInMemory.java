@@ -13,7 +13,8 @@ final class AccessInMemory implements AccessStore {
 
   /** Returns access control without any data. */
   static DocumentAccess begin() {
-    return new LocalAccessControl(true, () -> Instant.EPOCH, new PolicyText())
+    return new LocalAccessControl(
+            true, PublicDocuments.ALLOWED, () -> Instant.EPOCH, new PolicyText())
         .within(new AccessInMemory());
   }
 

@@ -1,5 +1,6 @@
 package io.defradb.query;
 
+import io.defradb.acp.PublicDocuments;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.acp.LocalAccessControl;
@@ -109,7 +110,7 @@ final class OrderedNode implements AutoCloseable {
             new BlockFactory(null, IdleCoreExecutor.NONE),
             new DocumentIndexes(new IndexKeys(null), limits),
             WriteRandom.of(new Random(1)),
-            new LocalAccessControl(true, clock, new PolicyText()),
+            new LocalAccessControl(true, PublicDocuments.ALLOWED, clock, new PolicyText()),
             clock);
     database =
         StoreDatabase.open(store, DatabaseOptions.of(Durability.OS, settings), new EventBus());

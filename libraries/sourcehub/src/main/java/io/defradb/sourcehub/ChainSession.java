@@ -1,5 +1,6 @@
 package io.defradb.sourcehub;
 
+import io.defradb.acp.PublicDocuments;
 import io.defradb.acp.AccessRequests;
 import io.defradb.acp.Principal;
 import io.defradb.acp.policy.ResourceInterface;
@@ -24,14 +25,17 @@ import org.jspecify.annotations.Nullable;
 final class ChainSession implements ExternalAccess.Session {
   private final Chain chain;
   private final Transaction transaction;
+  private final PublicDocuments publicDocuments;
   private final Runnable changed;
   private final Owners owners;
   private final NewDocuments created;
 
   /** Creates the session; {@code changed} runs after the chain has changed a relationship. */
-  ChainSession(Chain chain, Transaction transaction, Runnable changed) {
+  ChainSession(
+      Chain chain, Transaction transaction, PublicDocuments publicDocuments, Runnable changed) {
     this.chain = chain;
     this.transaction = transaction;
+    this.publicDocuments = publicDocuments;
     this.changed = changed;
     this.owners = new Owners(chain, transaction);
     this.created = new NewDocuments(chain, transaction);
@@ -98,6 +102,7 @@ final class ChainSession implements ExternalAccess.Session {
 
   @Override
   public void registerCreated(Principal principal, CollectionVersion collection, DocId docId) {
+    publicDocuments.checkCreate(principal, collection);
     CollectionVersion.Policy link = collection.policy();
     if (link == null || principal.isAnonymous()) {
       return;

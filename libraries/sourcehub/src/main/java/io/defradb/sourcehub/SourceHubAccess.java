@@ -89,7 +89,8 @@ public final class SourceHubAccess implements ExternalAccess {
   @Override
   public Session within(Transaction transaction) {
     Running started = Objects.requireNonNull(running, "not started");
-    return new ChainSession(started.chain, transaction, () -> wake(started.watcher));
+    return new ChainSession(
+        started.chain, transaction, settings.publicDocuments(), () -> wake(started.watcher));
   }
 
   private synchronized void wake(RightsWatcher watcher) {

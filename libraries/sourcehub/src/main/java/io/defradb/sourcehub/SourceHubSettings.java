@@ -1,5 +1,6 @@
 package io.defradb.sourcehub;
 
+import io.defradb.acp.PublicDocuments;
 import io.defradb.sourcehub.chain.ChainErrors;
 import java.time.Duration;
 
@@ -18,7 +19,8 @@ public record SourceHubSettings(
     String cometRpcAddress,
     String profile,
     String fee,
-    Duration cacheTime) {
+    Duration cacheTime,
+    PublicDocuments publicDocuments) {
   public SourceHubSettings {
     if (cacheTime.toMillis() < 100 || cacheTime.compareTo(Duration.ofMinutes(10)) > 0) {
       throw ChainErrors.invalidSetting(

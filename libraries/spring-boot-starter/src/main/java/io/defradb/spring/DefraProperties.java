@@ -36,6 +36,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param requestTimeout Time limit of a request to the node.
  * @param trustedCertificates PEM file with the certificates to trust for the node, instead of the
  *     platform's.
+ * @param allowPublicDocuments Whether an embedded database without an identity key may create
+ *     documents of types with a policy. Everybody can read and change them.
  */
 @ConfigurationProperties("defradb")
 @PublicApi
@@ -48,10 +50,14 @@ public record DefraProperties(
     @Nullable URI url,
     @DefaultValue("5s") Duration connectTimeout,
     @DefaultValue("30s") Duration requestTimeout,
-    @Nullable String trustedCertificates) {
+    @Nullable String trustedCertificates,
+    boolean allowPublicDocuments) {
 
   EmbeddedDatabase openDatabase() {
-    EmbeddedDatabaseBuilder builder = EmbeddedDatabase.builder().syncWrites(syncWrites);
+    EmbeddedDatabaseBuilder builder =
+        EmbeddedDatabase.builder()
+            .syncWrites(syncWrites)
+            .allowPublicDocuments(allowPublicDocuments);
     if (!inMemory) {
       if (directory == null || directory.isBlank()) {
         throw invalid("set defradb.directory, defradb.url or defradb.in-memory=true");
@@ -71,10 +77,14 @@ public record DefraProperties(
     if (url == null || !url.toString().matches("(?i)https?://.+")) {
       throw invalid("defradb.url must begin with http:// or https://");
     }
-    if (directory != null || inMemory || encryptionKey != null || !syncWrites) {
+    if (directory != null
+        || inMemory
+        || encryptionKey != null
+        || !syncWrites
+        || allowPublicDocuments) {
       throw invalid(
           "remove either defradb.url or the properties of an embedded database: directory,"
-              + " in-memory, encryption-key and sync-writes");
+              + " in-memory, encryption-key, allow-public-documents and sync-writes");
     }
     DefraClient anonymous = createClient(url, () -> "");
     if (identityKey == null) {

@@ -1,5 +1,6 @@
 package io.defradb.db.merge;
 
+import io.defradb.acp.PublicDocuments;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.defradb.acp.AccessControl;
@@ -121,7 +122,7 @@ public final class Replica {
             random,
             protection == null
                 ? AccessControl.OPEN
-                : new LocalAccessControl(true, clock, new PolicyText()),
+                : new LocalAccessControl(true, PublicDocuments.ALLOWED, clock, new PolicyText()),
             clock);
     this.database = StoreDatabase.open(store, DatabaseOptions.of(Durability.OS, settings), events);
     if (!hasCollections()) {
