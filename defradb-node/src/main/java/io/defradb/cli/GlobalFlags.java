@@ -36,6 +36,7 @@ final class GlobalFlags {
                 Flag.text(
                     "rootdir",
                     "Root directory for configuration, keys and data (default: $HOME/.defradb)")))
+        .map(Flag::overridable)
         .toList();
   }
 }

@@ -1,5 +1,6 @@
 package io.defradb.cli;
 
+import io.defradb.cli.command.CommandException;
 import io.defradb.cli.command.Call;
 import io.defradb.cli.command.Command;
 import io.defradb.cli.command.Flag;
@@ -23,7 +24,11 @@ final class VersionCommand {
   private static void run(Call call) {
     BuildInfo build = BuildInfo.read();
     String java = System.getProperty("java.version", "");
-    if (call.text("format").orElse("").toLowerCase(Locale.ROOT).equals("json")) {
+    String format = call.text("format").orElse("text").toLowerCase(Locale.ROOT);
+    if (!format.equals("text") && !format.equals("json")) {
+      throw new CommandException("--format must be text or json");
+    }
+    if (format.equals("json")) {
       call.console().out().print(json(build, java));
       return;
     }

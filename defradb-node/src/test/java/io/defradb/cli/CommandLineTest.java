@@ -278,21 +278,20 @@ class CommandLineTest {
   void givenMoreDocumentsThanOneRequestTakes_whenCreated_thenTheyAreSentInBatches()
       throws IOException {
     answers.put("GET /api/v0/collections?name=U", "[{\"version\":{\"Name\":\"U\"}}]");
-    String batch = "POST /api/v0/collections/U?skipExisting=true";
-    answers.put(batch, "{\"Created\":0,\"Existing\":1}");
-    Path file = folder.resolve("documents.jsonl");
-    Files.writeString(file, "{\"n\":1}\n".repeat(30_001));
-    String[] command = {"client", "collection", "create", "--name", "U", "-f", file.toString()};
-
-    assertThat(run(command))
-        .isEqualTo(new Ran(0, "", "30001 documents are stored, 31 of them existed before\n"));
+    String batch = "POST /api/v0/collections/U";
+    Files.writeString(folder.resolve("documents.jsonl"), "{\"n\":1}\n".repeat(30_001));
+    String command = "client collection create --name U -f documents.jsonl";
+    assertThat(run(command.split(" "))).isEqualTo(new Ran(0, "", "30001 documents are stored\n"));
     assertThat(lastRequest).isEqualTo(batch);
     assertThat(lastBody).isEqualTo("[\n{\"n\":1}]");
 
-    answers.put(batch, "{\"error\":\"no space\"}");
-    assertThat(run(command).err())
+    answers.put(batch, "{\"error\":\"exists\"}");
+    assertThat(run(command.split(" ")).err())
         .isEqualTo(
-            "Error: 0 documents are stored; repeat the command to create the others: no space\n");
+            "Error: 0 documents are stored; repeat the command with --skip-existing to create the others: exists\n");
+    answers.put(batch + "?skipEqual=true", "{\"Created\":0,\"Existing\":1}");
+    assertThat(run((command + " --skip-existing").split(" ")))
+        .isEqualTo(new Ran(0, "", "30001 documents are stored, 31 of them existed before\n"));
   }
 
   @Test
@@ -362,6 +361,7 @@ class CommandLineTest {
         "version --=x | bad flag syntax: --=x",
         "version --full=yes | invalid argument \"yes\" for \"--full\" flag: strconv.ParseBool:"
             + " parsing \"yes\": invalid syntax; give true or false",
+        "version -f xml | --format must be text or json",
         "version -z | unknown shorthand flag: 'z' in -z",
         "client query | request cannot be empty",
         "client query -v zz {x} | invalid character 'z' looking for beginning of value",
@@ -460,14 +460,43 @@ class CommandLineTest {
   }
 
   @Test
-  void givenFlagsWithNothingInThem_thenTheyCountAsNotGiven() {
-    run("client", "schema", "describe", "--name", "", "--root=r", "--version=");
-    assertThat(lastRequest).isEqualTo("GET /api/v0/schema?root=r");
-    answers.put("GET /api/v0/collections", "[{\"version\":{\"Name\":\"Only\"}}]");
-    assertThat(run("client", "collection", "create", "--name", "", "{}").exit()).isZero();
-    assertThat(lastRequest).isEqualTo("POST /api/v0/collections/Only");
-    assertThat(run("client", "backup", "export", "-f", "", "x").err())
-        .isEqualTo("Error: invalid export format\n");
+  void givenAnEmptyValue_whenACommandRuns_thenItFailsAndSendsNothing() {
+    for (String words :
+        List.of(
+            "schema describe --name ''",
+            "collection create --name '' {}",
+            "collection create --name U --encrypt-fields '' {}",
+            "collection create --name U -i '' {}",
+            "collection delete --name U --docID a --filter ''",
+            "export -c U --filter ''",
+            "backup export -c '' x",
+            "p2p replicator set -c A,,B peer",
+            "erase -c U ''",
+            "query --rootdir '' {x}")) {
+      Ran ran = run(("client " + words).replace("''", "").split(" ", -1));
+      assertThat(ran.exit()).as(words).isEqualTo(1);
+      assertThat(ran.err()).as(words).contains("is empty");
+    }
+    assertThat(lastRequest).isEmpty();
+  }
+
+  @Test
+  void givenAResponseThatReportsAnOmission_whenACommandEnds_thenItFails() {
+    answers.put("GET /api/v0/collections", "[{\"version\":{\"Name\":\"U\",\"IsActive\":true}}]");
+    answers.put("GET /api/v0/collections/U", "data: {\"docID\":\"\",\"error\":\"damaged\"}\n\n");
+    answers.put("POST /api/v0/graphql", "{\"errors\":[{\"message\":\"too slow\"}]}");
+    answers.put("DELETE /api/v0/acp/node/relationship", "{\"RecordFound\":false}");
+    answers.put("POST /api/v0/mqtt/rejected/retry", "{\"stored\":1,\"rejected\":1}");
+    Map.of(
+            "collection docIDs", "the list is incomplete: damaged",
+            "collection list", "U is not counted: too slow",
+            "acp node relationship delete -r admin -a did:key:z", "nothing was revoked",
+            "mqtt retry", "still rejected")
+        .forEach((words, error) -> {
+          Ran ran = run(("client " + words).split(" "));
+          assertThat(ran.exit()).as(words).isEqualTo(1);
+          assertThat(ran.err()).contains(error);
+        });
   }
 
   @Test
@@ -576,7 +605,7 @@ class CommandLineTest {
     assertThat(run("client", "query", "{a}", "-v", "{a: 1}").err())
         .isEqualTo("Error: invalid character 'a' looking for beginning of object key string\n");
     assertThat(run("client", "index", "drop", "-n", "x").err())
-        .isEqualTo("Error: collection not found. CollectionName: \n");
+        .isEqualTo("Error: required flag(s) \"collection\" not set\n");
   }
 
   @Test
@@ -587,6 +616,16 @@ class CommandLineTest {
             "schema patch a b c",
             "view add a b c d",
             "query { x }",
+            "query -f /dev/null {x}",
+            "purge --force now",
+            "purge --force --tx 7",
+            "p2p collection add U --tx 7",
+            "collection truncate --name U V",
+            "collection drop --name U --version-id v",
+            "collection patch --name U []",
+            "collection create -f /dev/null {}",
+            "collection delete --docID a --docID b",
+            "lens up --collection v [] []",
             "collection delete --docID a --filter {}",
             "collection update --docID a --filter {} --updater {}")) {
       lastRequest = "";
@@ -596,19 +635,21 @@ class CommandLineTest {
   }
 
   @Test
-  void givenAResponseWithErrors_whenQueried_thenTheExitCodeIsZeroUnlessItShouldFail() {
+  void givenAResponseWithErrors_whenQueried_thenItFailsUnlessThatIsTurnedOff() {
     answers.put(
         "POST /api/v0/graphql", "{\"errors\":[{\"message\":\"no such field\"}],\"data\":null}");
-    assertThat(run("client", "query", "{ x }").exit()).isZero();
-    Ran failed = run("client", "query", "--fail", "{ x }");
+    Ran failed = run("client", "query", "{ x }");
     assertThat(failed.exit()).isEqualTo(1);
     assertThat(failed.out()).contains("no such field");
     assertThat(failed.err()).endsWith("Error: no such field\n");
 
-    environment.put("DEFRA_FAIL", "1");
-
-    assertThat(run("client", "query", "{ x }").exit()).isEqualTo(1);
     assertThat(run("client", "query", "--fail=false", "{ x }").exit()).isZero();
+    environment.put("DEFRA_FAIL", "0");
+    assertThat(run("client", "query", "{ x }").exit()).isZero();
+    assertThat(run("client", "query", "--fail", "{ x }").exit()).isEqualTo(1);
+    environment.remove("DEFRA_FAIL");
+    answers.put("POST /api/v0/graphql", "data: {\"errors\":[{\"message\":\"lost\"}]}\n\n");
+    assertThat(run("client", "query", "subscription { x }").err()).endsWith("Error: lost\n");
     answers.put("POST /api/v0/graphql", "{\"data\":{\"errors\":[1]}}");
     assertThat(run("client", "query", "{ errors }").exit()).isZero();
   }

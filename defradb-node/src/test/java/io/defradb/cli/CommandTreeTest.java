@@ -163,6 +163,14 @@ class CommandTreeTest {
     }
   }
 
+  @Test
+  void givenAnyFlag_whenItMayBeEmpty_thenItIsAListOfStartThatSelectsLessWithoutItems() {
+    assertThat(TREE.values().stream().flatMap(it -> it.flags().stream()).filter(Flag::mayBeEmpty))
+        .extracting(Flag::name)
+        .isSubsetOf(
+            "allowed-hosts", "allowed-origins", "p2paddr", "peers", "relay", "trusted-proxies");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"bash", "zsh", "fish", "powershell"})
   void givenAShell_whenItsScriptIsMade_thenItKnowsEveryCommandAndFlag(String shell) {

@@ -47,10 +47,9 @@ final class RestoreCommand {
   private RestoreCommand(Call call) {
     this.call = call;
     this.settings = Settings.of(call);
-    this.point = call.word("as-of").map(BackupChoice::parse).orElse(null);
-    if (point == null && (call.isGiven("as-of") || call.isOn("inexact"))) {
-      throw new CommandException(
-          "--as-of needs a sequence number or a time, and --inexact needs --as-of");
+    this.point = call.text("as-of").map(BackupChoice::parse).orElse(null);
+    if (point == null && call.isOn("inexact")) {
+      throw new CommandException("--inexact needs --as-of");
     }
   }
 
@@ -85,9 +84,11 @@ final class RestoreCommand {
       try (BackupTarget target = NamedTarget.of(call).forReading(staged.scratch())) {
         var repository = new BackupRepository(target);
         int hidden = repository.checkHidden();
-        if (hidden > repository.names().keySet().stream().reduce(0, Math::max)) {
-          report.addWarning(
-              "the newest backup, " + hidden + ", is hidden by a delete marker, and was not used");
+        if (number == 0 && hidden > repository.names().keySet().stream().reduce(0, Math::max)) {
+          throw new CommandException(
+              "the newest backup, "
+                  + hidden
+                  + ", is hidden by a delete marker: remove the marker, or choose an older backup with --backup");
         }
         restore(repository, BackupChoice.choose(repository, number, point), staged);
       } catch (DefraException failure) {

@@ -101,6 +101,12 @@ final class AcknowledgeCommands {
       return;
     }
     out.flush();
+    for (String id : named) {
+      if (!shown.contains(id)) {
+        throw new CommandException(
+            "no open entry has the ID " + id + ", so nothing was acknowledged");
+      }
+    }
     if (named.isEmpty() && !call.isOn("yes")) {
       if (!isTerminal.getAsBoolean()) {
         throw new CommandException("name the IDs of the entries, or run the command with --yes");
@@ -108,7 +114,7 @@ final class AcknowledgeCommands {
       StrandingCall.requireConfirmation(
           call.console(), "Acknowledge these entries?", "the command");
     }
-    send.accept(named.isEmpty() ? shown : named);
+    send.accept(shown);
     out.println("Acknowledged " + shown.size() + (shown.size() == 1 ? " entry." : " entries."));
   }
 }

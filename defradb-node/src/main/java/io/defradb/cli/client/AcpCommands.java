@@ -129,7 +129,12 @@ final class AcpCommands {
     body.text("Relation", call.text("relation").orElse(""))
         .text("TargetActor", call.text("actor").orElse(""));
     NodeCall node = NodeCall.of(call);
-    node.print(node.send(method, path, Map.of(), body.bytes()));
+    byte[] response = node.send(method, path, Map.of(), body.bytes());
+    node.print(response);
+    if (!NodeCall.parse(response).path("RecordFound").asBoolean(true)) {
+      throw new CommandException(
+          "nothing was revoked, because the actor does not have this relation");
+    }
   }
 
   private static Command switched(String name, String summary) {

@@ -18,6 +18,8 @@ public final class ClientGroup {
       Flag.text("identity", "Identity of the caller: a file with a private key, or the key in hex")
           .withShorthand('i');
 
+  private static final String TX = "tx";
+
   private ClientGroup() {}
 
   public static Group group() {
@@ -27,7 +29,7 @@ public final class ClientGroup {
         List.of(
             IDENTITY,
             Flag.text("output", "Form of results: json or table").withDefault("\"json\""),
-            Flag.text("tx", "ID of the transaction to run in")),
+            Flag.text(TX, "ID of the transaction to run in")),
         ClientGroup::entries);
   }
 
@@ -40,22 +42,26 @@ public final class ClientGroup {
         new Group("block", "Blocks of the node", BlockCommands::entries),
         CollectionCommands.group(),
         Command.named(
-            "dump",
-            "Make the node log the content of its store",
-            call -> NodeCall.of(call).get("/debug/dump", Map.of())),
+                "dump",
+                "Make the node log the content of its store",
+                call -> NodeCall.of(call).get("/debug/dump", Map.of()))
+            .rejecting(TX),
         new Group(
-            "encryption", "Rotate the key that encrypts the store", EncryptionCommands::entries),
+                "encryption", "Rotate the key that encrypts the store", EncryptionCommands::entries)
+            .rejecting(TX),
         ErasureCommands.group(),
-        ExportCommand.command(),
-        ImportCommand.command(),
+        ExportCommand.command().rejecting(TX),
+        ImportCommand.command().rejecting(TX),
         new Group("index", "Secondary indexes of a collection", IndexCommands::entries),
         new Group("lens", "Migrations between collection versions", LensCommands::entries),
         new Group("mqtt", "The subscription to an MQTT broker", MqttCommands::entries),
-        BlockCommands.nodeIdentity(),
-        new Group("p2p", "The peer-to-peer network of the node", P2pCommands::entries),
-        purge(),
+        BlockCommands.nodeIdentity().rejecting(TX),
+        new Group("p2p", "The peer-to-peer network of the node", P2pCommands::entries)
+            .rejecting(TX),
+        purge().rejecting(TX),
         QueryCommand.command(),
-        new Group("request", "List and cancel running requests", ActivityCommands::requests),
+        new Group("request", "List and cancel running requests", ActivityCommands::requests)
+            .rejecting(TX),
         new Group(
             "retention",
             "Evict documents and cut history to bound the disk space",
@@ -64,7 +70,8 @@ public final class ClientGroup {
         new Group("schema", "Add types, change them, show them", SchemaCommands::entries),
         Command.named(
             "storage", "Show the disk space of each collection", RetentionCommands::storage),
-        new Group("tx", "Open, commit and discard transactions", TransactionCommands::entries),
+        new Group("tx", "Open, commit and discard transactions", TransactionCommands::entries)
+            .rejecting(TX),
         new Group("view", "Views: collections made of queries", ViewCommands::entries));
   }
 

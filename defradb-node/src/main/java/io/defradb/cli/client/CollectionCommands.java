@@ -28,6 +28,8 @@ import java.util.StringJoiner;
 final class CollectionCommands {
   private static final String EVENT = "data: ";
 
+  private static final String[] VERSION_FLAGS = {"collection-id", "version-id", "get-inactive"};
+
   private CollectionCommands() {}
 
   static Group group() {
@@ -69,7 +71,8 @@ final class CollectionCommands {
             .with(
                 Flag.on("encrypt", "Encrypt the whole document").withShorthand('e'),
                 Flag.list("encrypt-fields", "Fields to encrypt"),
-                Flag.text("file", "File that holds the documents").withShorthand('f')),
+                Flag.text("file", "File that holds the documents").withShorthand('f'),
+                Flag.on("skip-existing", "Accept documents that are stored with the same values")),
         Command.named(
                 "delete",
                 "Delete a document, or all that match a filter",
@@ -80,19 +83,23 @@ final class CollectionCommands {
         Command.named("describe", "Show collection versions", CollectionCommands::describe),
         Command.named("docIDs", "List the IDs of all documents", CollectionCommands::docIds),
         Command.named("drop", "Remove a collection from this node", CollectionCommands::drop)
-            .with(Flag.on("force", "Its documents, too")),
+            .with(Flag.on("force", "Its documents, too"))
+            .rejecting(VERSION_FLAGS),
         Command.named("get", "Show a document", CollectionCommands::get)
             .taking(Arguments.exactly(1, "<docID>"))
             .with(Flag.on("show-deleted", "A deleted document too")),
         CollectionList.command(),
         Command.named("patch", "Change collections by a JSON patch", CollectionCommands::patch)
             .taking(Arguments.between(0, 1, "[patch | -]"))
-            .with(Flag.text("patch-file", "File that holds the patch").withShorthand('p')),
+            .with(Flag.text("patch-file", "File that holds the patch").withShorthand('p'))
+            .rejecting("name")
+            .rejecting(VERSION_FLAGS),
         Command.named(
                 "truncate",
                 "Remove all documents from this node only, and keep the collection",
                 CollectionCommands::truncate)
-            .with(Flag.on("force", "Also documents that peers or consumers still need")),
+            .with(Flag.on("force", "Also documents that peers or consumers still need"))
+            .rejecting(VERSION_FLAGS),
         Command.named(
                 "update",
                 "Change a document, or all that match a filter",
@@ -113,6 +120,9 @@ final class CollectionCommands {
       }
       if (!call.list("encrypt-fields").isEmpty()) {
         parameters.put("encryptFields", String.join(",", call.list("encrypt-fields")));
+      }
+      if (call.isOn("skip-existing")) {
+        parameters.put(DocumentUpload.SKIP_EQUAL, "true");
       }
       byte[] small = documents.small();
       if (small == null) {
@@ -166,11 +176,7 @@ final class CollectionCommands {
     String path = path(call, node);
     Map<String, String> parameters =
         call.isOn("show-deleted") ? Map.of("show_deleted", "true") : Map.of();
-    String docId = call.arguments().get(0);
-    if (docId.isEmpty()) { // an empty ID cannot be part of a path
-      throw new CommandException("malformed document ID, missing either version or cid");
-    }
-    node.print(node.get(document(path, docId), parameters));
+    node.print(node.get(document(path, call.arguments().get(0)), parameters));
   }
 
   private static void docIds(Call call) throws IOException {
@@ -181,10 +187,18 @@ final class CollectionCommands {
             new BufferedReader(new InputStreamReader(opened.body(), StandardCharsets.UTF_8))) {
       var table = new StringJoiner(",", "[", "]");
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        if (line.startsWith(EVENT) && node.printsTables()) {
-          table.add(line.substring(EVENT.length()));
-        } else if (line.startsWith(EVENT)) {
-          node.print(JsonBody.utf8(line.substring(EVENT.length())));
+        if (!line.startsWith(EVENT)) {
+          continue;
+        }
+        String event = line.substring(EVENT.length());
+        String error = NodeCall.parse(JsonBody.utf8(event)).path("error").asText();
+        if (!error.isEmpty()) {
+          throw new CommandException("the list is incomplete: " + error);
+        }
+        if (node.printsTables()) {
+          table.add(event);
+        } else {
+          node.print(JsonBody.utf8(event));
         }
       }
       if (node.printsTables()) {
@@ -247,8 +261,11 @@ final class CollectionCommands {
     if (found.size() > 1) {
       throw new CommandException("several collections match, choose one with --name");
     }
-    String name = found.get(0).path("version").path("Name").asText();
-    return "/collections/" + OneShotClient.escape(name);
+    JsonNode version = found.get(0).path("version");
+    if (!version.path("IsActive").asBoolean(true)) {
+      throw new CommandException("this version is not active: choose the collection with --name");
+    }
+    return "/collections/" + OneShotClient.escape(version.path("Name").asText());
   }
 
   /** Returns the descriptions of the selected collections. Throws if a name or ID is unknown. */

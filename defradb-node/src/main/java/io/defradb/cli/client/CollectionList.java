@@ -2,9 +2,9 @@ package io.defradb.cli.client;
 
 import static io.defradb.cli.cell.JsonInput.get;
 
+import java.util.ArrayList;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.cli.cell.JsonInput;
-import io.defradb.cli.command.Arguments;
 import io.defradb.cli.command.Call;
 import io.defradb.cli.command.Command;
 import io.defradb.cli.command.CommandException;
@@ -28,8 +28,8 @@ final class CollectionList {
 
   static Command command() {
     return Command.named("list", "List collections and count their documents", CollectionList::list)
-        .taking(Arguments.none())
-        .with(Flag.on("names", "Only the names, one per line"));
+        .with(Flag.on("names", "Only the names, one per line"))
+        .rejecting("get-inactive");
   }
 
   /** Returns the active version of a collection; {@code null} = the node has none. */
@@ -76,22 +76,19 @@ final class CollectionList {
       return;
     }
     var list = new StringJoiner(",", "[", "]");
+    List<String> uncounted = new ArrayList<>();
     for (String name : names) {
-      String count = count(call, node, name);
+      String count = "null";
+      try {
+        count = Long.toString(count(node, name));
+      } catch (CommandException rejected) {
+        uncounted.add(name + " is not counted: " + rejected.getMessage());
+      }
       list.add(JsonBody.object().text("name", name).json("documents", count).toString());
     }
     node.print(JsonBody.utf8(list.toString()));
-  }
-
-  /** Returns the number of documents as JSON: null, after a warning, if the node rejects it. */
-  private static String count(Call call, NodeCall node, String name) throws IOException {
-    try {
-      return Long.toString(count(node, name));
-    } catch (CommandException rejected) {
-      call.console()
-          .err()
-          .println("Warning: " + name + " is not counted: " + rejected.getMessage());
-      return "null";
+    if (!uncounted.isEmpty()) {
+      throw new CommandException(String.join("; ", uncounted) + ". --names only lists the names");
     }
   }
 

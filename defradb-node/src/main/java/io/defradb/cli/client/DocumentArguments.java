@@ -74,7 +74,7 @@ final class DocumentArguments implements AutoCloseable {
   }
 
   static DocumentArguments of(Call call) throws IOException {
-    String file = call.text("file").orElse(null);
+    String file = call.file(0, "file").orElse(null);
     if (file != null) {
       return new DocumentArguments(file, call.console().openFile(file));
     }

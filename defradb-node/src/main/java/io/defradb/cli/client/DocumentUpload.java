@@ -6,16 +6,19 @@ import io.defradb.error.DefraException;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
  * Uploads a large input of {@code defradb client collection create} to the node in batches,
  * retrying with backoff while the node is unavailable. The node stores each batch completely or not
- * at all. Existing documents stay unchanged, so that an interrupted upload can be repeated.
+ * at all. As in a single request, an existing document is an error unless {@link #SKIP_EQUAL} is
+ * given, with which an interrupted upload can be repeated.
  */
 final class DocumentUpload {
+  /** The parameter with which the node accepts a document that it has with the same values. */
+  static final String SKIP_EQUAL = "skipEqual";
+
   private static final int BATCH_DOCUMENTS_MAX = 1_000;
   private static final int BATCH_BYTES_MAX = 1 << 20;
   private static final long LINE_NANOS = 10_000_000_000L;
@@ -47,11 +50,7 @@ final class DocumentUpload {
       Duration firstPause) {
     this.node = node;
     this.out = out;
-    Map<String, String> all = new LinkedHashMap<>(parameters);
-    if (!node.hasTransaction()) { // a transaction stores nothing before its commit
-      all.put("skipExisting", "true");
-    }
-    this.request = new RepeatedRequest(node, path, all, out, firstPause);
+    this.request = new RepeatedRequest(node, path, parameters, out, firstPause);
   }
 
   void send(DocumentArguments documents) throws IOException, InterruptedException {
@@ -72,7 +71,10 @@ final class DocumentUpload {
       }
     } catch (DefraException refused) {
       throw new CommandException(
-          state() + "; repeat the command to create the others: " + refused.getMessage(), refused);
+          state()
+              + "; repeat the command with --skip-existing to create the others: "
+              + refused.getMessage(),
+          refused);
     }
     show();
   }
@@ -90,7 +92,7 @@ final class DocumentUpload {
   private void sendBatch(DocumentBatch batch) throws IOException, InterruptedException {
     byte[] answer;
     try {
-      answer = NodeCall.result(request.post(batch.finish()));
+      answer = NodeCall.result(request.post(batch.finish(), Map.of(SKIP_EQUAL, "true")));
     } catch (CommandException rejected) {
       throw new CommandException(
           withPlaceInAll(String.valueOf(rejected.getMessage()), batch.firstLine() - 1));

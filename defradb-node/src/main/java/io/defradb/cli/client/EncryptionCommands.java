@@ -1,7 +1,6 @@
 package io.defradb.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.defradb.cli.command.Arguments;
 import io.defradb.cli.command.Call;
 import io.defradb.cli.command.Command;
 import io.defradb.cli.command.Entry;
@@ -24,11 +23,9 @@ final class EncryptionCommands {
                 "rotate",
                 "Replace the store's key, and wait until the old key is no longer needed",
                 EncryptionCommands::rotate)
-            .taking(Arguments.none())
             .with(Flag.on("no-wait", "Return when the new key is in the keyring")),
         Command.named(
-                "status", "Show whether the old key is still needed", EncryptionCommands::status)
-            .taking(Arguments.none()));
+            "status", "Show whether the old key is still needed", EncryptionCommands::status));
   }
 
   private static void status(Call call) throws IOException {

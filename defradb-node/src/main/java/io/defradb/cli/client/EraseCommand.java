@@ -47,12 +47,12 @@ final class EraseCommand {
   }
 
   private static void erase(Call call, BooleanSupplier isTerminal) throws IOException {
-    String collection = call.word("collection").orElseThrow();
+    String collection = call.text("collection").orElseThrow();
     if (call.isGiven("filter") != call.arguments().isEmpty()) {
       throw new CommandException("select the documents either by DocIDs or by --filter");
     }
     JsonBody selection = JsonBody.object().text("collection", collection);
-    call.word("filter")
+    call.text("filter")
         .ifPresentOrElse(
             filter -> selection.text("filter", filter),
             () -> selection.texts("docIDs", call.arguments()));

@@ -24,6 +24,9 @@ import java.util.Map;
 final class ErasureCommands {
   private static final String ORDERS = "/erasure/orders";
 
+  /** Identifies the status of an order whose documents stay, because they have other DocIDs. */
+  private static final String WITHOUT_EFFECT = "has another ID than the order's";
+
   private ErasureCommands() {}
 
   static Group group() {
@@ -39,8 +42,7 @@ final class ErasureCommands {
     Arguments peer = Arguments.exactly(1, "<peerID>");
     return List.of(
         EraseCommand.command(Terminal::isAttached),
-        Command.named("export", "Print all orders, one per line", ErasureCommands::export)
-            .taking(Arguments.none()),
+        Command.named("export", "Print all orders, one per line", ErasureCommands::export),
         Command.named(
                 "forget",
                 "Stop trusting a peer, and waiting for its receipts",
@@ -49,8 +51,7 @@ final class ErasureCommands {
         Command.named(
                 "import", "Carry out exported orders, as after a restore", ErasureCommands::repeat)
             .taking(Arguments.exactly(1, "<file>")),
-        Command.named("peers", "List the trusted and the known peers", ErasureCommands::peers)
-            .taking(Arguments.none()),
+        Command.named("peers", "List the trusted and the known peers", ErasureCommands::peers),
         Command.named(
                 "status",
                 "Show which nodes have confirmed an order, or list all orders",
@@ -73,8 +74,9 @@ final class ErasureCommands {
     List<JsonNode> orders = new ArrayList<>();
     JsonNode page;
     do {
-      String after = orders.isEmpty() ? "" : id(orders.get(orders.size() - 1));
-      page = NodeCall.parse(node.get(ORDERS, Map.of("after", after)));
+      Map<String, String> after =
+          orders.isEmpty() ? Map.of() : Map.of("after", id(orders.get(orders.size() - 1)));
+      page = NodeCall.parse(node.get(ORDERS, after));
       page.forEach(orders::add);
     } while (!page.isEmpty());
     orders.sort(Comparator.comparing(order -> Instant.parse(order.path("time").asText())));
@@ -134,6 +136,9 @@ final class ErasureCommands {
     JsonNode status =
         NodeCall.parse(node.send("POST", "/erasure/import", Map.of(), JsonBody.utf8(order)));
     JsonNode own = status.path("nodes").path(0);
+    if (own.path("detail").asText().contains(WITHOUT_EFFECT)) {
+      throw new CommandException(own.path("detail").asText());
+    }
     if (own.has("detail")) {
       call.warn(
           ControlCharacters.escape(

@@ -184,7 +184,7 @@ final class ExportCommand {
             .filter(it -> !it.equals(MongoTypes.FIELD))
             .filter(it ->
                 !(target.isGeneration(it.name())
-                    && call.word("format").equals(Optional.of("mongo"))))
+                    && call.text("format").equals(Optional.of("mongo"))))
             .toList()
         : fields;
   }

@@ -30,10 +30,7 @@ record FileFlags(Call call) {
   private static final int SKIP_LAST_MAX = 1_000;
 
   String collection() {
-    if (call.word("tx").filter(id -> !id.equals("0")).isPresent()) {
-      throw new CommandException("an import or export cannot run in a transaction: remove --tx");
-    }
-    return call.text("collection").orElseThrow(() -> invalid("collection", "a name"));
+    return call.text("collection").orElseThrow();
   }
 
   /** Returns the name of the file; {@code -} stands for a standard stream. */
@@ -172,21 +169,19 @@ record FileFlags(Call call) {
 
   /** Throws if one of the flags is given, because the file's format has no use for it. */
   void requireAbsent(String format, String... flags) {
-    for (String flag : flags) {
-      if (call.isGiven(flag)) {
-        throw new CommandException("--" + flag + " does not apply to the format " + format);
-      }
-    }
+    call.requireAbsent("the format " + format, flags);
   }
 
   private Map<String, String> pairs(String flag, char separator, String form) {
     Map<String, String> pairs = new HashMap<>();
     for (String pair : call.list(flag)) {
       int at = pair.lastIndexOf(separator);
-      if (at < 0) {
+      if (at < 1 || at == pair.length() - 1) {
         throw invalid(flag, form);
       }
-      pairs.put(pair.substring(0, at), pair.substring(at + 1));
+      if (pairs.put(pair.substring(0, at), pair.substring(at + 1)) != null) {
+        throw new CommandException("--" + flag + " names " + pair.substring(0, at) + " twice");
+      }
     }
     return pairs;
   }

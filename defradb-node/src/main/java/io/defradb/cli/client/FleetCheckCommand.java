@@ -1,7 +1,6 @@
 package io.defradb.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.defradb.cli.command.Arguments;
 import io.defradb.cli.command.Call;
 import io.defradb.cli.command.Command;
 import io.defradb.cli.command.ExitStatusException;
@@ -26,7 +25,6 @@ final class FleetCheckCommand {
             "check",
             "Compare what the members hold; exit with 1 if it differs, 2 if it is not verified",
             FleetCheckCommand::check)
-        .taking(Arguments.none())
         .with(
             Flag.list("collection", "Only these collections").withShorthand('c'),
             Flag.on("json", "Print JSON, with all fields"),
@@ -60,13 +58,11 @@ final class FleetCheckCommand {
   }
 
   private static JsonBody request(Call call) {
-    JsonBody labels = JsonBody.object();
-    FleetInviteCommand.labels(call).forEach(labels::text);
     return JsonBody.object()
-        .texts("members", call.list("member"))
-        .json("labels", labels.toString())
-        .texts("collections", call.list("collection"))
+        .textsIfAny("members", call.list("member"))
+        .textsIfAny("labels", FleetInviteCommand.labels(call))
+        .textsIfAny("collections", call.list("collection"))
         .flag("repair", call.isOn("repair"))
-        .json("limit", Long.toString(Long.parseLong(call.word("limit").orElse(LISTED))));
+        .json("limit", Long.toString(Long.parseLong(call.text("limit").orElse(LISTED))));
   }
 }

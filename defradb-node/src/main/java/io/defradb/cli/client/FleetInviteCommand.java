@@ -1,7 +1,6 @@
 package io.defradb.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.defradb.cli.command.Arguments;
 import io.defradb.cli.command.Call;
 import io.defradb.cli.command.Command;
 import io.defradb.cli.command.CommandException;
@@ -27,7 +26,6 @@ final class FleetInviteCommand {
   static Command command(BooleanSupplier isTerminal) {
     return Command.named(
             "invite", "Print a token for start --join", call -> invite(call, isTerminal))
-        .taking(Arguments.none())
         .with(
             Flag.text("expires", "How long the token is valid, such as 30m or 7d")
                 .withDefault(LIFETIME),
@@ -41,19 +39,18 @@ final class FleetInviteCommand {
   }
 
   private static void invite(Call call, BooleanSupplier isTerminal) throws IOException {
-    JsonBody labels = JsonBody.object();
-    labels(call).forEach(labels::text);
+
     Supplier<JsonBody> request =
         () ->
             JsonBody.object()
-                .text("name", call.text("name").orElse(""))
-                .text("role", call.isGiven("role") ? call.text("role").orElse("") : "")
-                .text("fromFleet", call.text("from-fleet").orElse(""))
-                .json("labels", labels.toString())
-                .json("uses", Long.toString(Long.parseLong(call.word("uses").orElse("1"))))
+                .text("name", call.text("name"))
+                .text("role", call.text("role"))
+                .text("fromFleet", call.text("from-fleet"))
+                .textsIfAny("labels", labels(call))
+                .json("uses", Long.toString(Long.parseLong(call.text("uses").orElse("1"))))
                 .json(
                     "lifetimeSeconds",
-                    Long.toString(seconds("expires", call.word("expires").orElse(LIFETIME))));
+                    Long.toString(seconds("expires", call.text("expires").orElse(LIFETIME))));
     JsonNode invitation = new StrandingCall(call, isTerminal).post("/fleet/invite", request);
     call.console().out().println(invitation.path("token").asText());
     call.console().out().flush();
@@ -73,7 +70,7 @@ final class FleetInviteCommand {
     Map<String, String> labels = new LinkedHashMap<>();
     for (String label : call.list("label")) {
       String[] parts = label.split("=", 2);
-      if (parts.length < 2 || parts[0].isEmpty()) {
+      if (parts.length < 2 || parts[0].isEmpty() || parts[1].isEmpty()) {
         throw new CommandException("--label must be name=value, such as site=north: " + label);
       }
       if (labels.put(parts[0], parts[1]) != null) {

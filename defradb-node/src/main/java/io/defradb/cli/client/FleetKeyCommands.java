@@ -34,8 +34,7 @@ final class FleetKeyCommands {
             .with(Flag.on("remove", "Then delete the key from the hub")),
         Command.named("import", "Store an exported key on the hub", FleetKeyCommands::restore)
             .taking(Arguments.exactly(1, "<file>")),
-        Command.named("replace", "Replace the key with a new one", FleetKeyCommands::replace)
-            .taking(Arguments.none()));
+        Command.named("replace", "Replace the key with a new one", FleetKeyCommands::replace));
   }
 
   private static void export(Call call) throws IOException {

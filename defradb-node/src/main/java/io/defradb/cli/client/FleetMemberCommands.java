@@ -49,16 +49,15 @@ final class FleetMemberCommands {
     if (Stream.of("label", "remove-label", "role").noneMatch(call::isGiven)) {
       throw new CommandException("name a change with --label, --remove-label or --role");
     }
-    JsonBody labels = JsonBody.object();
-    FleetInviteCommand.labels(call).forEach(labels::text);
+
     new StrandingCall(call, isTerminal)
         .postAfterWait(
             "/fleet/change",
             () ->
                 JsonBody.object()
                     .text("name", name)
-                    .text("role", call.text("role").orElse(""))
-                    .json("labels", labels.toString())
+                    .text("role", call.text("role"))
+                    .textsIfAny("labels", FleetInviteCommand.labels(call))
                     .texts("removeLabels", call.list("remove-label")));
     call.console().out().println("Changed " + name + ".");
   }

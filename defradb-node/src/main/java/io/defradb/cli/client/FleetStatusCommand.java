@@ -2,7 +2,6 @@ package io.defradb.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.defradb.cli.command.Arguments;
 import io.defradb.cli.command.Call;
 import io.defradb.cli.command.Command;
 import io.defradb.cli.command.CommandException;
@@ -19,7 +18,6 @@ final class FleetStatusCommand {
 
   static Command command() {
     return Command.named("status", "Show each member and its last report", FleetStatusCommand::show)
-        .taking(Arguments.none())
         .with(
             Flag.on("json", "Print JSON, with all fields"),
             Flag.list("label", "Only members with this label, as name=value"),

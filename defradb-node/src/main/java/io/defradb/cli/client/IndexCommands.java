@@ -32,15 +32,19 @@ final class IndexCommands {
                 COLLECTION,
                 Flag.list("fields", "Fields to index, each optionally with :ASC or :DESC"),
                 NAME,
-                Flag.on("unique", "Reject documents with the same values").withShorthand('u')),
+                Flag.on("unique", "Reject documents with the same values").withShorthand('u'))
+            .requiring("collection", "fields"),
         Command.named(
                 "drop",
                 "Drop an index",
-                call -> {
-                  String index = OneShotClient.escape(call.text("name").orElse(""));
-                  send(call, "DELETE", path(call) + (index.isEmpty() ? "" : "/" + index), null);
-                })
-            .with(COLLECTION, NAME),
+                call ->
+                    send(
+                        call,
+                        "DELETE",
+                        path(call) + "/" + OneShotClient.escape(call.text("name").orElseThrow()),
+                        null))
+            .with(COLLECTION, NAME)
+            .requiring("collection", "name"),
         Command.named("list", "List indexes, of one collection or of all", IndexCommands::list)
             .with(COLLECTION));
   }
@@ -49,7 +53,7 @@ final class IndexCommands {
     var fields = new StringJoiner(",", "[", "]");
     for (String field : call.list("fields")) {
       String[] parts = field.split(":", -1);
-      if (parts.length > 2) {
+      if (parts.length > 2 || parts[0].isEmpty()) {
         throw new CommandException("invalid or malformed field description. Field: " + field);
       }
       String order = parts.length == 2 ? parts[1].toUpperCase(Locale.ROOT) : "ASC";
@@ -64,7 +68,7 @@ final class IndexCommands {
     }
     JsonBody body =
         JsonBody.object()
-            .text("Name", call.text("name").orElse(""))
+            .text("Name", call.text("name"))
             .json("Fields", fields.toString())
             .flag("Unique", call.isOn("unique"));
     NodeCall.of(call).print(send(call, "POST", path(call), body.bytes()));

@@ -1,5 +1,7 @@
 package io.defradb.cli.client;
 
+import java.util.Map;
+import java.util.Optional;
 import io.defradb.cli.cell.JsonInput;
 import io.defradb.cli.command.CommandException;
 import io.defradb.error.ErrorCode;
@@ -28,6 +30,23 @@ final class JsonBody {
 
   JsonBody text(String name, String value) {
     return json(name, quoted(value));
+  }
+
+  /** Adds the value of a flag, if it is given. */
+  JsonBody text(String name, Optional<String> value) {
+    return value.map(it -> text(name, it)).orElse(this);
+  }
+
+  /** Adds a list unless it is empty. */
+  JsonBody textsIfAny(String name, Collection<String> values) {
+    return values.isEmpty() ? this : texts(name, values);
+  }
+
+  /** Adds an object unless it is empty. */
+  JsonBody textsIfAny(String name, Map<String, String> values) {
+    JsonBody object = object();
+    values.forEach(object::text);
+    return values.isEmpty() ? this : json(name, object.toString());
   }
 
   JsonBody texts(String name, Collection<String> values) {

@@ -102,7 +102,7 @@ final class LensCommands {
 
   private static Command documents(String direction, String summary) {
     return Command.named(direction, summary, call -> migrate(call, direction))
-        .taking(Arguments.free("[documents | -]"))
+        .taking(Arguments.between(0, 1, "[documents | -]"))
         .with(
             Flag.text("collection", "ID of the collection version"),
             Flag.text("file", "File that holds the documents").withShorthand('f'));

@@ -50,8 +50,7 @@ final class LoginCommands {
 
   /** Returns a command {@code list} that prints the response of a path. */
   static Command list(String summary, String path) {
-    return Command.named("list", summary, call -> send(call, "GET", path, null))
-        .taking(Arguments.none());
+    return Command.named("list", summary, call -> send(call, "GET", path, null));
   }
 
   private static Command grant(String name, String summary, String method) {
@@ -70,7 +69,7 @@ final class LoginCommands {
   private static void createKey(Call call) throws IOException {
     JsonBody body =
         JsonBody.object().text("name", call.arguments().get(0)).texts("roles", call.list("role"));
-    call.word("expires-in").ifPresent(age -> body.text("expiresIn", age));
+    call.text("expires-in").ifPresent(age -> body.text("expiresIn", age));
     if (call.isOn("inherit")) {
       body.json("inherit", "true");
     }

@@ -20,7 +20,6 @@ final class MqttCommands {
                 "discard",
                 "Delete rejected messages",
                 call -> send(call, "DELETE", "/mqtt/rejected", query(call, "up-to")))
-            .taking(Arguments.none())
             .with(Flag.number("up-to", "Delete only the messages up to this number")),
         Command.named(
                 "rejected",
@@ -31,22 +30,17 @@ final class MqttCommands {
                         "GET",
                         call.isOn("members") ? "/mqtt/rejected/members" : "/mqtt/rejected",
                         query(call, "after")))
-            .taking(Arguments.none())
             .with(
                 Flag.number("after", "List the messages after this number"),
                 Flag.on(
                     "members",
                     "List only the samples, which needs only the right to read their collections")),
         Command.named(
-                "retry",
-                "Store the rejected messages that fit the current rules",
-                call -> send(call, "POST", "/mqtt/rejected/retry", Map.of()))
-            .taking(Arguments.none()),
+            "retry", "Store the rejected messages that fit the current rules", MqttCommands::retry),
         Command.named(
-                "status",
-                "Show the connection to the broker, and count the messages",
-                call -> send(call, "GET", "/mqtt", Map.of()))
-            .taking(Arguments.none()),
+            "status",
+            "Show the connection to the broker, and count the messages",
+            call -> send(call, "GET", "/mqtt", Map.of())),
         Command.named(
                 "try",
                 "Show the documents that a message would give, or why it is rejected",
@@ -60,18 +54,23 @@ final class MqttCommands {
                     "Label of the member, as NAME=VALUE, for the placeholders of a fleet.yaml")));
   }
 
-  private static void preview(Call call) throws IOException {
-    JsonBody labels = JsonBody.object();
-    for (String label : call.list("label")) {
-      String[] parts = label.split("=", 2);
-      labels.text(parts[0], parts.length == 2 ? parts[1] : "");
+  private static void retry(Call call) throws IOException {
+    NodeCall node = NodeCall.of(call);
+    byte[] counts = node.send("POST", "/mqtt/rejected/retry", Map.of(), null);
+    node.print(counts);
+    if (NodeCall.parse(counts).path("rejected").asLong() > 0) {
+      throw new CommandException("messages are still rejected: `mqtt rejected` lists the reasons");
     }
+  }
+
+  private static void preview(Call call) throws IOException {
+
     JsonBody body =
         JsonBody.object()
             .text("topic", call.arguments().get(0))
             .text("payload", call.argument(1).orElseThrow())
-            .text("rules", call.text("file").map(call.console()::readFile).orElse(""))
-            .json("labels", labels.toString());
+            .text("rules", call.text("file").map(call.console()::readFile))
+            .textsIfAny("labels", FleetInviteCommand.labels(call));
     NodeCall node = NodeCall.of(call);
     byte[] readings = node.post("/mqtt/try", body);
     node.print(readings);
@@ -84,7 +83,7 @@ final class MqttCommands {
   }
 
   private static Map<String, String> query(Call call, String flag) {
-    return call.word(flag).map(value -> Map.of(flag.replace('-', '_'), value)).orElse(Map.of());
+    return call.text(flag).map(value -> Map.of(flag.replace('-', '_'), value)).orElse(Map.of());
   }
 
   private static void send(Call call, String method, String path, Map<String, String> query)

@@ -80,7 +80,7 @@ final class NodeCall {
   }
 
   private static NodeCall of(Call call, InstantSource clock, @Nullable Identity caller) {
-    if (!List.of("json", "table").contains(call.word("output").orElse("json"))) {
+    if (!List.of("json", "table").contains(call.text("output").orElse("json"))) {
       throw new CommandException("--output must be json or table");
     }
     Settings settings = Settings.of(call);
@@ -93,7 +93,7 @@ final class NodeCall {
                 .or(settings::identity)
                 .map(it -> CommandTokens.of(settings, it, clock));
     Map<String, String> headers = new LinkedHashMap<>();
-    String transaction = call.word("tx").orElse("0");
+    String transaction = call.text("tx").orElse("0");
     if (transaction(transaction) != 0) {
       headers.put(TRANSACTION, transaction);
     }
@@ -258,7 +258,7 @@ final class NodeCall {
 
   /** Returns whether the command has {@code --output table}. */
   boolean printsTables() {
-    return call.word("output").equals(Optional.of("table"));
+    return call.text("output").equals(Optional.of("table"));
   }
 
   static JsonNode parse(byte[] json) throws IOException {

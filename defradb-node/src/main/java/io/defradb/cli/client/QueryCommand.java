@@ -18,8 +18,8 @@ import java.util.Optional;
 
 /**
  * The CLI command {@code defradb client query}, which sends a GraphQL query, mutation or
- * subscription to a node and prints the results. GraphQL errors are part of the result. Scripts
- * rely on the exit code 0 for them, so they fail the command only on request.
+ * subscription to a node and prints the results. A response with errors is printed, and then fails
+ * the command.
  */
 final class QueryCommand {
   private static final String EVENT = "data: ";
@@ -32,7 +32,8 @@ final class QueryCommand {
             "query", "Run a GraphQL query, mutation or subscription", QueryCommand::run)
         .taking(Arguments.between(0, 1, "[request | -]"))
         .with(
-            Flag.on(FAIL, "Exit with 1 if the response has errors; also by DEFRA_FAIL=true"),
+            Flag.on(FAIL, "Exit with 1 if the response has errors; also set by DEFRA_FAIL")
+                .withDefault("true"),
             Flag.text("file", "File that holds the request").withShorthand('f'),
             Flag.text("operation", "Name of the operation to run").withShorthand('o'),
             Flag.text("variables", "Variables, a JSON object").withShorthand('v'));
@@ -50,7 +51,9 @@ final class QueryCommand {
       body.json("variables", JsonBody.checkedObject(variables.get()));
     }
     NodeCall node = NodeCall.of(call);
-    boolean failsOnErrors = Settings.of(call).isOn(FAIL, Settings.FAIL);
+    Settings settings = Settings.of(call);
+    boolean isChosen = call.isGiven(FAIL) || settings.variable(Settings.FAIL).isPresent();
+    boolean failsOnErrors = !isChosen || settings.isOn(FAIL, Settings.FAIL);
     try (OneShotClient.Opened opened =
         node.openResult("POST", "/graphql", Map.of(), body.bytes())) {
       if (opened.isEventStream()) {

@@ -1,5 +1,6 @@
 package io.defradb.cli.client;
 
+import java.util.LinkedHashMap;
 import io.defradb.client.NodeAnswer;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -30,12 +31,22 @@ record RepeatedRequest(
 
   /** Returns the last response, whatever its status. */
   NodeAnswer post(byte[] body) throws InterruptedException {
+    return post(body, Map.of());
+  }
+
+  /**
+   * Returns the last response, whatever its status.
+   *
+   * @param ofRepetitions further parameters of a request that the node may have run before
+   */
+  NodeAnswer post(byte[] body, Map<String, String> ofRepetitions) throws InterruptedException {
+    Map<String, String> sent = new LinkedHashMap<>(parameters);
     Duration pause = firstPause;
     for (int repetition = 0; ; repetition++) {
       boolean isLast = repetition == REPETITIONS_MAX || node.hasTransaction();
       String reason;
       try {
-        NodeAnswer answer = node.answer("POST", path, parameters, body);
+        NodeAnswer answer = node.answer("POST", path, sent, body);
         if (isLast || !TEMPORARY.contains(answer.status())) {
           return answer;
         }
@@ -49,6 +60,7 @@ record RepeatedRequest(
       out.println("Trying again in " + pause.toSeconds() + " s: " + reason);
       Thread.sleep(pause.toMillis());
       pause = pause.multipliedBy(2);
+      sent.putAll(ofRepetitions);
     }
   }
 }

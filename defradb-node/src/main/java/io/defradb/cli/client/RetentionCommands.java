@@ -1,6 +1,5 @@
 package io.defradb.cli.client;
 
-import io.defradb.cli.command.Arguments;
 import io.defradb.cli.command.Call;
 import io.defradb.cli.command.Command;
 import io.defradb.cli.command.CommandException;
@@ -25,10 +24,8 @@ final class RetentionCommands {
                 "delete",
                 "Remove the policy of a collection; evicted documents stay evicted",
                 call -> NodeCall.of(call).send("DELETE", path(call), Map.of(), null))
-            .taking(Arguments.none())
             .with(collection),
         Command.named("set", "Replace the policy of a collection", RetentionCommands::set)
-            .taking(Arguments.none())
             .with(
                 collection,
                 Flag.text(
@@ -51,7 +48,6 @@ final class RetentionCommands {
                 "status",
                 "Show what the policies remove, what waits, and for whom",
                 RetentionCommands::status)
-            .taking(Arguments.none())
             .with(collection));
   }
 
@@ -68,7 +64,6 @@ final class RetentionCommands {
             call.text("collection").map(name -> Map.of("collection", name)).orElse(Map.of())));
   }
 
-  /** Sends empty values too, so that an unset shell variable is an error and widens no policy. */
   private static void set(Call call) throws IOException {
     JsonBody body =
         JsonBody.object()
@@ -76,10 +71,10 @@ final class RetentionCommands {
             .flag("acceptLimits", call.isOn("accept-limits"))
             .flag("dropUnconfirmed", call.isOn("drop-unconfirmed"))
             .flag("writeOnce", call.isOn("write-once"));
-    call.word("evict-after").ifPresent(value -> body.text("evictAfter", value));
-    call.word("max-size").ifPresent(value -> body.text("maxSize", value));
+    call.text("evict-after").ifPresent(value -> body.text("evictAfter", value));
+    call.text("max-size").ifPresent(value -> body.text("maxSize", value));
     for (String name : List.of("filter", "confirmations", "connector")) {
-      call.word(name).ifPresent(value -> body.text(name, value));
+      call.text(name).ifPresent(value -> body.text(name, value));
     }
     if (call.isGiven("keep-history")) {
       body.text("keepHistory", String.join(",", call.list("keep-history")));
@@ -100,9 +95,7 @@ final class RetentionCommands {
 
   /** Returns the keepers as JSON. The flag has also split JSON objects at their commas. */
   private static String keepers(Call call) {
-    if (call.isGiven("keeper") && call.list("keeper").isEmpty()) {
-      throw new CommandException("--keeper needs a peer");
-    }
+
     var keepers = new StringJoiner(",", "[", "]");
     for (Iterator<String> parts = call.list("keeper").iterator(); parts.hasNext(); ) {
       String peer = parts.next().strip();

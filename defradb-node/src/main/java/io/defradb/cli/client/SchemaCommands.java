@@ -100,9 +100,13 @@ final class SchemaCommands {
       throw new CommandException("failed to add schema: " + e.getMessage(), e);
     }
     node.printTypes(answer);
-    for (JsonNode left : NodeCall.parse(answer).findValues("NotApplied")) {
-      left.forEach(it ->
-          call.warn("not applied, see `schema apply`: " + ControlCharacters.escape(it.asText())));
+    List<String> left =
+        NodeCall.parse(answer).findValues("NotApplied").stream()
+            .flatMap(JsonNode::valueStream)
+            .map(it -> ControlCharacters.escape(it.asText()))
+            .toList();
+    if (!left.isEmpty()) {
+      throw new CommandException("not applied, see `schema apply`: " + String.join("; ", left));
     }
   }
 
@@ -126,11 +130,13 @@ final class SchemaCommands {
   }
 
   private static void patch(Call call) throws IOException {
-    Optional<String> patch = call.textOrFile(0, "patch-file");
+    Optional<String> file = call.file(1, "patch-file"); // one argument is then the migration
+    Optional<String> patch =
+        file.isPresent() ? file.map(call.console()::readFile) : call.argument(0);
     if (patch.isEmpty()) {
       throw new CommandException("patch cannot be empty");
     }
-    int migrationAt = call.text("patch-file").isPresent() ? 0 : 1;
+    int migrationAt = file.isPresent() ? 0 : 1;
     String migration =
         call.textOrFile(migrationAt, "lens-file").map(LensCommands::checked).orElse("null");
     NodeCall.of(call)
@@ -149,7 +155,7 @@ final class SchemaCommands {
     String peer = call.arguments().get(0).strip();
     JsonBody body =
         JsonBody.object()
-            .texts("Collections", call.list("collection"))
+            .textsIfAny("Collections", call.list("collection"))
             .flag("MoveDocuments", call.isOn("move-documents"));
     if (peer.startsWith("http://") || peer.startsWith("https://")) {
       body.json("Definitions", definitions(OneShotClient.parse(peer), Settings.of(call)));

@@ -46,7 +46,6 @@ final class SchemaFileCommands {
 
   static Command print() {
     return Command.named("print", "Print the types as SDL", call -> print(call, call.text("name")))
-        .taking(Arguments.none())
         .with(Flag.text("name", "Only this type"));
   }
 

@@ -45,7 +45,7 @@ record StrandingCall(Call call, BooleanSupplier isTerminal) {
     return post(
         path,
         body,
-        call.word("wait")
+        call.text("wait")
             .map(it -> Duration.ofSeconds(FleetInviteCommand.seconds("wait", it)))
             .orElse(Duration.ZERO));
   }

@@ -42,7 +42,7 @@ final class ViewCommands {
 
   private static void add(Call call) throws IOException {
     Optional<String> lens = call.textOrFile(2, "file");
-    String transform = lens.filter(it -> !it.isEmpty()).map(LensCommands::checked).orElse("null");
+    String transform = lens.map(LensCommands::checked).orElse("null");
     JsonBody body =
         JsonBody.object()
             .text("Query", call.arguments().get(0))

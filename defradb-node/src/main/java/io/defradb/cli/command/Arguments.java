@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public record Arguments(String text, int min, int max) {
   private static final int MANY = Integer.MAX_VALUE;
 
-  /** Accepts any number; surplus arguments are ignored. */
+  /** Accepts any number. */
   public static Arguments free(String text) {
     return new Arguments(text, 0, MANY);
   }

@@ -39,12 +39,12 @@ public record Call(
     }
   }
 
-  /** Returns the last value of a flag. An empty value counts as missing. */
+  /** Returns the value of a flag. */
   public Optional<String> text(String flag) {
-    return word(flag).filter(value -> !value.isEmpty());
+    return word(flag);
   }
 
-  /** Returns the last value of a flag, even an empty one, for flags that have a default. */
+  /** Returns the value of a flag. */
   public Optional<String> word(String flag) {
     List<String> values = list(flag);
     return values.isEmpty() ? Optional.empty() : Optional.of(values.get(values.size() - 1));
@@ -57,6 +57,19 @@ public record Call(
   /** Returns whether a flag was given, also as an empty list. */
   public boolean isGiven(String flag) {
     return flags.containsKey(flag);
+  }
+
+  /**
+   * Throws if one of the flags is given.
+   *
+   * @param subject what has no use for them, for the error message
+   */
+  public void requireAbsent(String subject, String... unused) {
+    for (String flag : unused) {
+      if (isGiven(flag)) {
+        throw new CommandException("--" + flag + " does not apply to " + subject);
+      }
+    }
   }
 
   /** Returns all values of a flag, in order. */
@@ -78,7 +91,15 @@ public record Call(
    * Returns the content of the file in the flag {@code fileFlag}, or the argument at {@code index}.
    */
   public Optional<String> textOrFile(int index, String fileFlag) throws IOException {
-    Optional<String> file = text(fileFlag);
+    Optional<String> file = file(index, fileFlag);
     return file.isPresent() ? file.map(console::readFile) : argument(index);
+  }
+
+  /** Returns the file that replaces the argument at {@code index}. Throws if both are given. */
+  public Optional<String> file(int index, String fileFlag) {
+    if (isGiven(fileFlag) && index < arguments.size()) {
+      throw new CommandException("give the text as an argument or by --" + fileFlag + ", not both");
+    }
+    return text(fileFlag);
   }
 }

@@ -24,8 +24,9 @@ public record Command(
     void run(Call call) throws Exception;
   }
 
+  /** Defines a command without flags and arguments. */
   public static Command named(String name, String summary, Action action) {
-    return new Command(name, summary, List.of(), Arguments.free(""), List.of(), action);
+    return new Command(name, summary, List.of(), Arguments.none(), List.of(), action);
   }
 
   public Command with(Flag... added) {
@@ -41,5 +42,19 @@ public record Command(
   /** Makes flags mandatory. Missing ones are reported in alphabetical order. */
   public Command requiring(String... names) {
     return new Command(name, summary, flags, arguments, List.of(names), action);
+  }
+
+  @Override
+  public Command rejecting(String... inherited) {
+    return new Command(
+        name,
+        summary,
+        flags,
+        arguments,
+        required,
+        call -> {
+          call.requireAbsent("`" + String.join(" ", call.words()) + "`", inherited);
+          action.run(call);
+        });
   }
 }

@@ -11,4 +11,7 @@ public sealed interface Entry permits Command, Group {
 
   /** Returns its own flags; those of its groups apply, too. */
   List<Flag> flags();
+
+  /** Returns a copy that fails for these flags of the groups above it, which it would ignore. */
+  Entry rejecting(String... inherited);
 }

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * implementation of DefraDB. Supports {@code --name value}, {@code --name=value}, {@code -n value},
  * {@code -nvalue} and combined switches such as {@code -ab}; after {@code --} there are only
  * arguments.
+ *
+ * <p>It rejects what an unset variable of a script leaves behind: an empty value, list item or
+ * argument, and a flag in the place of a value. So no command can take these for "all" or "off".
  */
 final class FlagParser {
   static final String HELP = "help";
@@ -61,6 +64,10 @@ final class FlagParser {
         requireNoValue(previous, word);
         arguments.add(word);
       }
+    }
+    if (arguments.contains("")) {
+      throw new CommandException(
+          "argument " + (arguments.indexOf("") + 1) + " is empty: give a value, or omit it");
     }
     return new Parsed(arguments, values);
   }
@@ -126,22 +133,49 @@ final class FlagParser {
     if (next == given.size()) {
       throw new CommandException("flag needs an argument: " + flag);
     }
-    return given.get(next++);
+    String word = given.get(next++);
+    if (flags.stream().anyMatch(it -> isWrittenAs(it, word))) {
+      throw new CommandException(
+          "flag needs an argument: " + flag + " is followed by the flag " + word.split("=", 2)[0]);
+    }
+    return word;
+  }
+
+  private static boolean isWrittenAs(Flag flag, String word) {
+    String name = word.split("=", 2)[0];
+    return name.equals("--" + flag.name())
+        || (flag.letter() != null && name.equals("-" + flag.letter()));
   }
 
   private void put(Flag flag, String value) {
+    if (value.isEmpty() && !flag.mayBeEmpty()) {
+      throw invalid(flag, value, "the value is empty; give one, or omit the flag");
+    }
     String error = FlagValues.validate(flag.kind(), value);
     if (error != null) {
       throw invalid(flag, value, error);
     }
     switch (flag.kind()) {
-      case SWITCH -> values.put(flag.name(), List.of(FlagValues.isOn(value) ? "true" : "false"));
-      case TEXT, NUMBER, DURATION -> values.put(flag.name(), List.of(value));
-      case LIST, NUMBERS ->
-          values
-              .computeIfAbsent(flag.name(), none -> new ArrayList<>())
-              .addAll(value.isEmpty() ? List.of() : List.of(value.split(",", -1)));
+      case SWITCH -> set(flag, FlagValues.isOn(value) ? "true" : "false");
+      case TEXT, NUMBER, DURATION -> set(flag, value);
+      case LIST, NUMBERS -> add(flag, value);
     }
+  }
+
+  /** The error omits the values, which can be keys. */
+  private void set(Flag flag, String value) {
+    List<String> earlier = values.put(flag.name(), List.of(value));
+    if (earlier != null && !earlier.contains(value) && !flag.isOverridable()) {
+      throw new CommandException("--" + flag.name() + " is given twice, but takes only one value");
+    }
+  }
+
+  private void add(Flag flag, String list) {
+    List<String> items = list.isEmpty() ? List.of() : List.of(list.split(",", -1));
+    if (items.stream().anyMatch(String::isBlank)) {
+      throw invalid(flag, list, "an item of the list is empty");
+    }
+    values.computeIfAbsent(flag.name(), none -> new ArrayList<>()).addAll(items);
   }
 
   private static CommandException invalid(Flag flag, String value, String error) {

@@ -25,4 +25,14 @@ public record Group(
   public Group(String name, String summary, Supplier<List<Entry>> entries) {
     this(name, summary, List.of(), entries);
   }
+
+  @Override
+  public Group rejecting(String... inherited) {
+    return new Group(
+        name,
+        summary,
+        flags,
+        () -> entries.get().stream().map(it -> it.rejecting(inherited)).toList(),
+        defaultCommand);
+  }
 }

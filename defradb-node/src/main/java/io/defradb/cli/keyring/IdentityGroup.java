@@ -59,7 +59,7 @@ public final class IdentityGroup {
   private static void makeToken(Call call) {
     String key = call.arguments().get(0);
     Identity identity =
-        call.word("type").isPresent()
+        call.text("type").isPresent()
             ? Identity.parse(type(call), IdentityKeyReader.hex(call.console(), key))
             : IdentityKeyReader.identity(call.console(), key);
     Settings settings = Settings.of(call);
@@ -78,6 +78,6 @@ public final class IdentityGroup {
   }
 
   private static KeyType type(Call call) {
-    return KeyType.byWord(call.word("type").orElse(KeyType.SECP256K1.word()));
+    return KeyType.byWord(call.text("type").orElse(KeyType.SECP256K1.word()));
   }
 }

@@ -54,8 +54,7 @@ public final class KeyringGroup {
                 Flag.on("no-peer-key", "No key for the peer-to-peer network")),
         Command.named("import", "Store a key, given as a file or in hex", KeyringGroup::keep)
             .taking(Arguments.exactly(2, "<name> <private-key>")),
-        Command.named("list", "List the names of all keys", KeyringGroup::list)
-            .taking(Arguments.none()));
+        Command.named("list", "List the names of all keys", KeyringGroup::list));
   }
 
   private static Keyring keyring(Call call) {

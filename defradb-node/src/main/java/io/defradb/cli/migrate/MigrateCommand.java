@@ -1,6 +1,5 @@
 package io.defradb.cli.migrate;
 
-import io.defradb.cli.command.Arguments;
 import io.defradb.cli.command.Call;
 import io.defradb.cli.command.Command;
 import io.defradb.cli.command.CommandException;
@@ -23,7 +22,6 @@ public final class MigrateCommand {
             "migrate",
             "Move all data of a running DefraDB v0.19.0 node into the node at --url",
             MigrateCommand::run)
-        .taking(Arguments.none())
         .with(
             Flag.text("from", "Address of the old node's HTTP API"),
             Flag.text(

@@ -4,7 +4,6 @@ import io.defradb.cli.backup.BackupGroup;
 import io.defradb.cli.backup.TemporaryRestore;
 import io.defradb.cli.client.ClientGroup;
 import io.defradb.cli.client.VerifyRequest;
-import io.defradb.cli.command.Arguments;
 import io.defradb.cli.command.Call;
 import io.defradb.cli.command.Command;
 import io.defradb.cli.command.CommandException;
@@ -34,7 +33,6 @@ public final class RepairCommands {
             "verify",
             "Check the store of a running or stopped node for damage",
             RepairCommands::runVerify)
-        .taking(Arguments.none())
         .with(
             ClientGroup.IDENTITY,
             Flag.number(
@@ -47,7 +45,6 @@ public final class RepairCommands {
             "repair",
             "Repair the store of a stopped node",
             BackupGroup.explaining(RepairCommands::runRepair))
-        .taking(Arguments.none())
         .with(
             Flag.list("peer", "Peers that have the lost documents, as /ip4/…/p2p/ID"),
             Flag.text(
@@ -84,6 +81,7 @@ public final class RepairCommands {
     NodeConfig config = config(Settings.of(call));
     Optional<String> target = call.text("backup");
     if (target.isEmpty()) {
+      call.requireAbsent("a repair without --backup", "temp-dir");
       runRepair(call, config, null);
       return;
     }

@@ -38,6 +38,7 @@ class DocumentUploadTest {
 
   private final List<String> bodies = new ArrayList<>();
   private final Map<String, List<String>> flags = new HashMap<>();
+  private final List<String> queries = new ArrayList<>();
   private HttpServer server;
 
   @BeforeEach
@@ -47,6 +48,7 @@ class DocumentUploadTest {
         "/",
         exchange -> {
           bodies.add(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+          queries.add(String.valueOf(exchange.getRequestURI().getQuery()));
           Map.Entry<Integer, String> answer = answers.isEmpty() ? accepted() : answers.remove();
           byte[] body = answer.getValue().getBytes(StandardCharsets.UTF_8);
           exchange.sendResponseHeaders(answer.getKey(), body.length);
@@ -70,6 +72,7 @@ class DocumentUploadTest {
     upload();
     assertThat(bodies).hasSize(REQUESTS + 2);
     assertThat(bodies.get(1)).startsWith("[\n{\"n\":1000},\n{").isEqualTo(bodies.get(3));
+    assertThat(queries).startsWith("null", "null", "skipEqual=true", "skipEqual=true", "null");
   }
 
   /** Unlike other requests, it must not run twice. */
@@ -89,7 +92,7 @@ class DocumentUploadTest {
         Map.entry(400, "{\"error\":\"wrong type. Field: n, Document: 12 of 1000, Line: 13\"}"));
     assertThatThrownBy(this::upload)
         .hasMessage(
-            "2000 documents are stored; repeat the command to create the others: wrong type. Field:"
+            "2000 documents are stored; repeat the command with --skip-existing to create the others: wrong type. Field:"
                 + " n, Document: 2012, Line: 2012");
   }
 

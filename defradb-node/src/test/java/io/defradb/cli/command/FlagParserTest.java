@@ -3,6 +3,7 @@ package io.defradb.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.Map;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -12,6 +13,8 @@ class FlagParserTest {
           Flag.text("identity", "who asks").withShorthand('i'),
           Flag.on("encrypt", "seal it").withShorthand('e'),
           Flag.list("peers", "who to ask"),
+          Flag.list("relay", "may be empty").allowingEmpty(),
+          Flag.text("url", "a setting").overridable(),
           Flag.number("tries", "how often"),
           Flag.numbers("pauses", "how long between"),
           Flag.duration("wait", "how long in all"));
@@ -34,10 +37,35 @@ class FlagParserTest {
   }
 
   @Test
-  void givenAValueThatLooksLikeAFlag_whenParsed_thenItIsAValue() {
-    assertThat(parse("--identity", "--encrypt").flags())
-        .containsOnlyKeys("identity")
-        .containsEntry("identity", List.of("--encrypt"));
+  void givenAFlagInThePlaceOfAValue_whenParsed_thenItIsRejected() {
+    assertThatThrownBy(() -> parse("--identity", "--encrypt"))
+        .hasMessage("flag needs an argument: --identity is followed by the flag --encrypt");
+    assertThatThrownBy(() -> parse("-i", "-e")).hasMessageEndingWith("by the flag -e");
+    assertThatThrownBy(() -> parse("-i", "--tries=1")).hasMessageEndingWith("by the flag --tries");
+    assertThat(parse("--identity=--encrypt", "--tries", "-1").flags())
+        .isEqualTo(Map.of("identity", List.of("--encrypt"), "tries", List.of("-1")));
+  }
+
+  @Test
+  void givenAnEmptyValueItemOrArgument_whenParsed_thenItIsRejected() {
+    assertThatThrownBy(() -> parse("-i", "")).hasMessageContaining("the value is empty");
+    for (String word : List.of("-i=", "--identity=", "--encrypt=", "--peers=", "--wait=")) {
+      assertThatThrownBy(() -> parse(word)).hasMessageContaining("the value is empty");
+    }
+    for (String word : List.of("--peers=a,,b", "--peers=a,", "--peers= ", "--relay=,")) {
+      assertThatThrownBy(() -> parse(word)).hasMessageEndingWith("an item of the list is empty");
+    }
+    assertThatThrownBy(() -> parse("a", "--", "")).hasMessageStartingWith("argument 2 is empty");
+    assertThat(parse("--relay=").flags()).containsEntry("relay", List.of());
+  }
+
+  @Test
+  void givenAFlagTwice_whenParsed_thenOnlyASettingDropsItsFirstValue() {
+    assertThatThrownBy(() -> parse("-i", "a", "--identity", "b"))
+        .hasMessage("--identity is given twice, but takes only one value");
+    assertThatThrownBy(() -> parse("-e", "--encrypt=false")).hasMessageContaining("given twice");
+    assertThat(parse("-e", "--encrypt=1", "--url=a", "--url=b").flags())
+        .isEqualTo(Map.of("encrypt", List.of("true"), "url", List.of("b")));
   }
 
   @Test
