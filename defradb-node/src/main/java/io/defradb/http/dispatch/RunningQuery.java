@@ -175,7 +175,7 @@ public final class RunningQuery implements QuerySupervisor, Runnable {
       isCompleted = true;
     } finally {
       transaction.onRead(null);
-      transaction.onWait(null);
+      transaction.onWait(this::requireWorker); // the commit can wait for another transaction
       transaction.onDiscard(null);
       isRunning = false;
       count();
@@ -193,6 +193,13 @@ public final class RunningQuery implements QuerySupervisor, Runnable {
     }
     leaveTurn();
     checkEnd();
+  }
+
+  private void requireWorker() {
+    if (isOnLoop) {
+      end = End.NEEDS_WORKER;
+      throw failure(end);
+    }
   }
 
   private void leaveTurn() {
@@ -226,10 +233,7 @@ public final class RunningQuery implements QuerySupervisor, Runnable {
     if (System.nanoTime() - turnEndNanos < 0 || !hasTurn && isShort()) {
       return;
     }
-    if (isOnLoop) { // a loop waits for no turn
-      end = End.NEEDS_WORKER;
-      throw failure(end);
-    }
+    requireWorker(); // a loop waits for no turn
     boolean hadTurn = hasTurn;
     hasTurn = false; // in case this fails
     wasLong = true;

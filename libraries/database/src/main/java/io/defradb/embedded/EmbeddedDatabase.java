@@ -123,8 +123,8 @@ public final class EmbeddedDatabase extends DatabaseSession implements AutoClose
       return outer.nest(work);
     }
     return transactions
-        .queue()
-        .run(
+        .database()
+        .retrying(
             RETRIES_MAX,
             () -> {
               try (EmbeddedTransaction transaction = begin()) {

@@ -25,11 +25,11 @@ public interface Database extends AutoCloseable {
   Transaction begin(Origin origin);
 
   /**
-   * Runs the next attempt of a transaction that has conflicted. If that has changed the schema, the
-   * writes with which it would conflict again wait for the attempt.
+   * Runs work as {@link ConflictRetry#run} does. While it is repeated, the commits with which it
+   * would conflict again wait for it.
    */
-  default <T> T repeat(Transaction conflicted, Supplier<T> attempt) {
-    return attempt.get();
+  default <T extends @Nullable Object> T retrying(int retriesMax, Supplier<T> work) {
+    return new ConflictRetry(retriesMax).run(work);
   }
 
   /** Returns what a function reads in a read-only transaction of its own. */

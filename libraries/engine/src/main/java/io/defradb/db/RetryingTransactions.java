@@ -1,7 +1,6 @@
 package io.defradb.db;
 
 import io.defradb.error.DefraException;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -11,11 +10,7 @@ import java.util.function.Supplier;
  *
  * @param retriesMax how often work is repeated after a conflict
  */
-public record RetryingTransactions(Database database, int retriesMax, ConflictQueue queue) {
-  public RetryingTransactions(Database database, int retriesMax) {
-    this(database, retriesMax, new ConflictQueue(System::nanoTime));
-  }
-
+public record RetryingTransactions(Database database, int retriesMax) {
   /**
    * Runs {@code work} in a new transaction, which is committed when it returns. After a conflict
    * the transaction is discarded and {@code work} runs again on the new state, so it must have no
@@ -24,23 +19,16 @@ public record RetryingTransactions(Database database, int retriesMax, ConflictQu
    * @throws DefraException TXN_CONFLICT if the last attempt conflicted, too
    */
   public <T> T transact(boolean isReadOnly, Function<Transaction, T> work) {
-    var last = new AtomicReference<Transaction>();
-    Supplier<T> once =
+    Supplier<T> attempt =
         () -> {
           try (Transaction transaction = database.begin(isReadOnly)) {
-            last.set(transaction);
             T result = work.apply(transaction);
             transaction.commit();
             return result;
           }
         };
-    Supplier<T> attempt =
-        () -> {
-          Transaction conflicted = last.get();
-          return conflicted == null ? once.get() : database.repeat(conflicted, once);
-        };
     return isReadOnly
         ? new ConflictRetry(retriesMax).run(attempt)
-        : database.evictedWrites().run(() -> queue.run(retriesMax, attempt));
+        : database.evictedWrites().run(() -> database.retrying(retriesMax, attempt));
   }
 }

@@ -1,5 +1,7 @@
 package io.defradb.db;
 
+import io.defradb.document.Value;
+import java.util.Map;
 import io.defradb.acp.DocumentAccess;
 import io.defradb.acp.LostReaders;
 import io.defradb.acp.NodeAccess;
@@ -46,8 +48,8 @@ public interface Transaction extends AutoCloseable {
   default void check() {}
 
   /**
-   * Sets an action that runs before and repeatedly while the transaction waits for another service,
-   * or removes it ({@code null}). An exception from it ends the wait.
+   * Sets an action that runs before and repeatedly while the transaction waits for another service
+   * or transaction, or removes it ({@code null}). An exception from it ends the wait.
    */
   default void onWait(@Nullable Runnable action) {}
 
@@ -65,6 +67,15 @@ public interface Transaction extends AutoCloseable {
 
   /** Returns a reader of the documents that {@code principal} may see. */
   DocumentReader documents(Principal principal);
+
+  /**
+   * Records that this transaction has created a document because a search has found none. It then
+   * conflicts with concurrent transactions that do the same, unless they have searched the same
+   * fields for other values.
+   *
+   * @param values the values that the search requires, by the names of stored fields
+   */
+  default void noteAbsent(CollectionVersion collection, Map<String, Value> values) {}
 
   /** Records that a document is returned to a user, see {@link Database#onRead}. */
   default void noteRead(StoredDocument document) {}

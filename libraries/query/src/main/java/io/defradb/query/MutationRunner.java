@@ -1,5 +1,8 @@
 package io.defradb.query;
 
+import io.defradb.schema.CollectionField;
+import io.defradb.request.Filter;
+import java.util.Set;
 import io.defradb.acp.Principal;
 import io.defradb.db.DocIdList;
 import io.defradb.db.DocumentWriter;
@@ -34,6 +37,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MutationRunner {
   private static final int SAMPLED_ROWS = 1000;
+  private static final Set<Value.Type> EXACT_TYPES =
+      Set.of(Value.Type.TEXT, Value.Type.INT, Value.Type.BOOL);
 
   private final QueryLimits limits;
   private final Transaction transaction;
@@ -157,10 +162,34 @@ public final class MutationRunner {
     if (matching.isEmpty()) {
       var created = new DocIdList.Builder();
       created.add(create(writer, change.collection(), upsert));
+      transaction.noteAbsent(change.collection(), required(change.collection(), upsert.filter()));
       return created.build();
     }
     writer.update(change.collection(), matching.get(0), upsert.update());
     return matching;
+  }
+
+  /** Returns the strings, integers and booleans that a filter requires by {@code _eq}. */
+  private static Map<String, Value> required(CollectionVersion collection, Filter filter) {
+    Map<String, Value> values = new HashMap<>();
+    for (Filter part : filter.conjuncts().toList()) {
+      if (part instanceof Filter.OnField field
+          && field.path().isEmpty()
+          && collection.field(field.name()).filter(CollectionField::isStored).isPresent()) {
+        List<Filter.Condition> conditions =
+            field.condition() instanceof Filter.Condition.All all
+                ? all.parts()
+                : List.of(field.condition());
+        for (Filter.Condition condition : conditions) {
+          if (condition instanceof Filter.Condition.Compare compare
+              && compare.operator().equals("_eq")
+              && EXACT_TYPES.contains(compare.operand().type())) {
+            values.put(field.name(), compare.operand());
+          }
+        }
+      }
+    }
+    return values;
   }
 
   /**

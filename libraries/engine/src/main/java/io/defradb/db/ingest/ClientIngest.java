@@ -38,15 +38,17 @@ public final class ClientIngest {
    *     or a later one
    */
   public List<ClientResult> apply(ClientBatch batch, Principal principal) {
-    return ConflictRetry.OWN.run(() -> {
-      Map<Integer, Rejected> rejected = new HashMap<>();
-      List<ClientResult> results = null;
-      while (results == null) {
-        results = attempt(batch, principal, rejected);
-      }
-      database.sync(); // the client forgets the writes that have a result
-      return results;
-    });
+    return database.retrying(
+        ConflictRetry.OWN.retriesMax(),
+        () -> {
+          Map<Integer, Rejected> rejected = new HashMap<>();
+          List<ClientResult> results = null;
+          while (results == null) {
+            results = attempt(batch, principal, rejected);
+          }
+          database.sync(); // the client forgets the writes that have a result
+          return results;
+        });
   }
 
   /**

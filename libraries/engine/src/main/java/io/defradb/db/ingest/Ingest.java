@@ -51,7 +51,9 @@ public final class Ingest {
     IngestResult result =
         database
             .evictedWrites()
-            .run(() -> ConflictRetry.OWN.run(() -> applyOnce(batch, principal)));
+            .run(() ->
+                database.retrying(
+                    ConflictRetry.OWN.retriesMax(), () -> applyOnce(batch, principal)));
     database.sync();
     return result;
   }

@@ -24,7 +24,7 @@ final class ConflictWindow {
   /**
    * A recent commit.
    *
-   * @param written fingerprints of the written keys, sorted if {@code isLarge}
+   * @param written sorted fingerprints of the written keys
    */
   private record Past(long number, long[] written) {
     boolean isLarge() {
@@ -71,14 +71,13 @@ final class ConflictWindow {
   /**
    * Adds a stored commit.
    *
-   * @param written fingerprints of the written keys; the caller must not use the array afterwards
+   * @param written sorted fingerprints of the written keys
    */
   void add(long number, long[] written) {
     var commit = new Past(number, written);
     past.add(commit);
     weight += commit.weight();
     if (commit.isLarge()) {
-      Arrays.sort(written);
       large.add(commit);
     } else {
       for (long fingerprint : written) {

@@ -31,7 +31,7 @@ final class EncodedTransaction {
   EncodedTransaction(StoreTransaction transaction) {
     this.transaction = transaction;
     this.commits = new EncodedCommits(transaction.ownCommits().all());
-    this.written = transaction.overlay().written(CHECKED);
+    this.written = transaction.written();
   }
 
   StoreTransaction transaction() {

@@ -11,7 +11,6 @@ import io.defradb.storage.KeyValueStore.Durability;
 import io.defradb.storage.WriteBatch;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +31,6 @@ final class GroupCommitter {
   private final ReentrantLock lock;
   private final WriteScheduler scheduler;
   private final List<Waiting> queue = new ArrayList<>();
-  private final List<Precedence> precedences = new CopyOnWriteArrayList<>();
 
   /** A queued transaction and its result. */
   private static final class Waiting {
@@ -79,9 +77,6 @@ final class GroupCommitter {
   /** Returns after the transaction is stored; throws if it could not be stored. */
   void commit(StoreTransaction transaction) {
     var waiting = new Waiting(new EncodedTransaction(transaction));
-    if (!transaction.ownCatalog().isChanged()) { // two schema changes would wait for each other
-      precedences.forEach(it -> it.await(waiting.encoded));
-    }
     lock.lock();
     try {
       queue.add(waiting);
@@ -97,25 +92,6 @@ final class GroupCommitter {
     if (waiting.failure != null) {
       throw waiting.failure;
     }
-  }
-
-  /** Applies a precedence to later commits, and waits for the queued commits. */
-  void add(Precedence precedence) {
-    precedences.add(precedence);
-    lock.lock();
-    try {
-      List<Waiting> earlier = List.copyOf(queue);
-      scheduler.awaitUntil(() -> earlier.stream().allMatch(it -> it.isDone));
-      scheduler.beginLarge();
-      scheduler.end();
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  void remove(Precedence precedence) {
-    precedences.remove(precedence);
-    precedence.end();
   }
 
   /** Returns whether transactions wait for their group. Requires the lock. */

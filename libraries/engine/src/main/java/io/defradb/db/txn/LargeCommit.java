@@ -47,7 +47,7 @@ final class LargeCommit {
     this.spilled = Objects.requireNonNull(transaction.overlay().spilled());
     this.count = transaction.spilledCommits().count();
     this.movable = transaction.spilledCommits().movable();
-    this.written = transaction.overlay().written(EncodedTransaction.CHECKED);
+    this.written = transaction.written();
   }
 
   /** Returns the number of log entries. */

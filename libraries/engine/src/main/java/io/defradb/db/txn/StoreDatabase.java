@@ -69,6 +69,7 @@ public final class StoreDatabase implements Database {
   private final TransactionMemory memory;
   private final GroupCommitter groups;
   private final LargeWriter large;
+  private final CommitOrder order = new CommitOrder();
   private final SharedSyncs syncs;
 
   /** Guards the fields below. */
@@ -241,17 +242,8 @@ public final class StoreDatabase implements Database {
   }
 
   @Override
-  public <T> T repeat(Transaction conflicted, Supplier<T> attempt) {
-    if (!(conflicted instanceof StoreTransaction failed && failed.ownCatalog().isChanged())) {
-      return attempt.get();
-    }
-    var precedence = new Precedence(failed);
-    try {
-      groups.add(precedence);
-      return attempt.get();
-    } finally {
-      groups.remove(precedence);
-    }
+  public <T extends @Nullable Object> T retrying(int retriesMax, Supplier<T> work) {
+    return order.retrying(retriesMax, work);
   }
 
   @Override
@@ -397,11 +389,11 @@ public final class StoreDatabase implements Database {
 
   /** Returns after the transaction is stored; throws if it could not be stored. */
   void commit(StoreTransaction transaction) {
-    settings().blocks().idleCores().busy(() -> write(transaction));
+    logCatalogChanges(transaction);
+    order.commit(transaction, () -> settings().blocks().idleCores().busy(() -> write(transaction)));
   }
 
   private void write(StoreTransaction transaction) {
-    logCatalogChanges(transaction);
     if (transaction.overlay().spilled() != null) {
       large.write(transaction);
     } else {

@@ -1,5 +1,8 @@
 package io.defradb.db.txn;
 
+import io.defradb.document.Value;
+import java.util.Map;
+import java.util.Arrays;
 import io.defradb.acp.CollectionRights;
 import io.defradb.acp.DocumentAccess;
 import io.defradb.acp.DocumentRights;
@@ -91,6 +94,7 @@ final class StoreTransaction implements Transaction {
   private @Nullable RightsStore rights;
   private @Nullable TransactionReads reads;
   private @Nullable Removal removal;
+  private long @Nullable [] written;
   private long counted;
   private boolean isUrgent;
   private boolean isClosed;
@@ -239,6 +243,11 @@ final class StoreTransaction implements Transaction {
   }
 
   @Override
+  public void noteAbsent(CollectionVersion collection, Map<String, Value> values) {
+    AbsenceMarks.note(overlay, collection, values);
+  }
+
+  @Override
   public void noteRead(StoredDocument document) {
     note(found -> found.add(document));
   }
@@ -263,6 +272,15 @@ final class StoreTransaction implements Transaction {
 
   Overlay overlay() {
     return overlay;
+  }
+
+  /** Returns the sorted fingerprints of the written keys. Call it only after the last write. */
+  long[] written() {
+    if (written == null) {
+      written = overlay.written(EncodedTransaction.CHECKED);
+      Arrays.sort(written);
+    }
+    return written;
   }
 
   Origin origin() {
