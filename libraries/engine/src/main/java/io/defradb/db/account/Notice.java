@@ -66,7 +66,7 @@ public enum Notice {
   REPLACED_DEVICE(
       Severity.LOST,
       End.EITHER,
-      "These writes have lost against changes that this device does not receive, made by the device that it replaces, by itself before a restore, or by another member. Further writes on this device can lose, too. Write the values again at a hub."),
+      "These writes have lost against changes that this device does not receive, made by the device that it replaces, by itself before a restore, by a copy of its folder, or by another member. Further writes on this device can lose, too. Write the values again at a hub."),
   RESTORED_BACKLOG(
       Severity.LOST,
       End.ACKNOWLEDGEMENT,

@@ -37,7 +37,7 @@ final class CheckingServices {
     transport.protocols.serve(checks.server());
     var selfChecks = new SelfChecks(parts, transport.reconcilers, context.scheduler());
     // A returned commit can belong to a document that has left the flow since.
-    pushing.recovery.onFetched(peer -> transport.reconcilers.note(peer, Occasion.DOUBT));
+    pushing.recovery.onDoubt(peer -> transport.reconcilers.note(peer, Occasion.DOUBT));
     pushing.audit.onRemoval(selfChecks::checkAfterRemoval);
     selfChecks.start();
   }

@@ -137,7 +137,7 @@ final class PushingServices implements AutoCloseable {
             database,
             context.served().feedId(),
             () -> transport.views.rules().members().isHub(host.id()),
-            transport.views.rules().members(),
+            () -> transport.views.rules().members(),
             context.clock(),
             recovery,
             lostWrites,

@@ -38,6 +38,7 @@ final class OwnDocuments {
   private final Scope received;
   private final boolean hasMarkers;
   private final boolean isAuthority;
+  private final boolean isOnlySent;
 
   /** The log position up to which the hubs may have removed evicted documents for their age. */
   private final long expiredSeq;
@@ -58,6 +59,8 @@ final class OwnDocuments {
    * @param named the heads that the peer may learn
    * @param isComplete whether these are all heads
    * @param isReceived whether this copy matches the filter of the received documents
+   * @param isOnlySent whether this copy is stored, and its type only flows up. The peer then shows
+   *     its heads only if they were all made with this node's key
    */
   record Own(
       ChainHeads named,
@@ -65,6 +68,7 @@ final class OwnDocuments {
       Presence presence,
       Duty duty,
       boolean isReceived,
+      boolean isOnlySent,
       Transit.Stage stage,
       boolean isInKafka,
       boolean isKnownLost,
@@ -81,6 +85,7 @@ final class OwnDocuments {
     this.sent = scope(expected.sent());
     this.received = scope(expected.received());
     this.isAuthority = context.rules().members().isAuthority(view.peer());
+    this.isOnlySent = isAuthority && context.rules().flows().onlySends(collection);
     this.expiredSeq =
         new RetentionRecords(transaction, collection)
             .hubExpiry()
@@ -232,6 +237,7 @@ final class OwnDocuments {
         copy.presence(),
         duty,
         isReceived,
+        isStored && isOnlySent,
         isStored && duty != Duty.UNSENT ? pushes.of(docId, copy.seq()) : Transit.Stage.DONE,
         copy.isInKafka(),
         copy.isKnownLost(),

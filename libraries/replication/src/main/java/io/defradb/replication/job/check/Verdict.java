@@ -109,8 +109,11 @@ record Verdict(Own own, Inquiry.State theirs, @Nullable Lack there, @Nullable La
       return new Verdict(own, theirs, unlessExplained(there, outdated), outdated);
     }
     boolean isAnnounced = isUsed && theirs.ageSeconds() <= OVERDUE_SECONDS;
+    // A copy of this node's folder has written the document. Later writes would lose against it.
+    boolean lacksOwnCommits =
+        own.isOnlySent() && theirs.presence() == Presence.STORED && ownHolding == Holding.NOT_ALL;
     Lack here =
-        theirs.isSelected() || own.isReceived() || isUsed
+        theirs.isSelected() || own.isReceived() || isUsed || lacksOwnCommits
             ? lack(
                 new Sender(
                     theirs.presence(),

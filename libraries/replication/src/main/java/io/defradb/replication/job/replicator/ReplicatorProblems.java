@@ -87,14 +87,12 @@ final class ReplicatorProblems {
   /**
    * Passes on the last lost writes that are not settled. They are forgotten only after the account
    * has accepted them, so it can get them again after a crash.
-   *
-   * @param isAny whether to include the documents of which this node has lost no commit
    */
-  synchronized void takeLostWrites(boolean isAny, Consumer<List<Problem>> account) {
-    List<Problem> taken =
-        lostWrites.values().stream()
-            .filter(it -> isAny || listed.containsKey(warningName(Notice.LOST_COMMIT, it.docId())))
-            .toList();
+  synchronized void takeLostWrites(Consumer<List<Problem>> account) {
+    List<Problem> taken = List.copyOf(lostWrites.values());
+    if (taken.isEmpty()) {
+      return;
+    }
     account.accept(
         store
             .database()

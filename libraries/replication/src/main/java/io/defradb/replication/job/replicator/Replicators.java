@@ -365,13 +365,11 @@ public final class Replicators implements ConnectionListener, AutoCloseable {
   /**
    * Passes on the writes that have lost at a peer against commits that this node lacks. A later
    * call passes them on again unless {@code account} has returned normally.
-   *
-   * @param isAny whether to include the documents of which this node has lost no commit
    */
-  public void takeLostWrites(PeerId peer, boolean isAny, Consumer<List<Problem>> account) {
+  public void takeLostWrites(PeerId peer, Consumer<List<Problem>> account) {
     ReplicatorTask task = tasks.get(peer);
     if (task != null) {
-      task.problems().takeLostWrites(isAny, account);
+      task.problems().takeLostWrites(account);
     }
   }
 

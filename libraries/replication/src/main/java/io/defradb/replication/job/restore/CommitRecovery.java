@@ -40,7 +40,7 @@ public final class CommitRecovery implements ConnectionListener {
   private final long startSeq;
   private final ReturnedDeletions deletions;
   private final Map<PeerId, TargetRecovery> targets = new ConcurrentHashMap<>();
-  private volatile Consumer<PeerId> onFetched = peer -> {};
+  private volatile Consumer<PeerId> onDoubt = peer -> {};
 
   public CommitRecovery(
       Database database,
@@ -65,12 +65,15 @@ public final class CommitRecovery implements ConnectionListener {
             deletions,
             scheduler,
             () -> targets.size() == 1,
-            peer -> onFetched.accept(peer));
+            peer -> onDoubt.accept(peer));
   }
 
-  /** Sets the listener for each fetch of commits that a target has listed. It must not block. */
-  public void onFetched(Consumer<PeerId> listener) {
-    onFetched = listener;
+  /**
+   * Sets the listener that checks a target soon. It is called after each fetch of commits that the
+   * target has listed, and after a write has lost there. It must not block.
+   */
+  public void onDoubt(Consumer<PeerId> listener) {
+    onDoubt = listener;
   }
 
   /** Continues with all targets. Call it at the start of the node and then periodically. */
@@ -79,13 +82,16 @@ public final class CommitRecovery implements ConnectionListener {
     // A suspended replicator keeps its target, which would otherwise list this run's commits.
     targets.keySet().removeIf(peer -> !replicators.exists(peer));
     peers.forEach(peer -> target(peer).task.request());
+    FlowSettings flows = commitReturn.views().rules().flows();
     for (TargetRecovery target : targets.values()) {
-      if (target.state.mayLackCommits()) {
-        FlowSettings flows = commitReturn.views().rules().flows();
+      if (target.state.hasPassed()) {
         replicators.takeLostWrites(
             target.peer,
-            target.state.isReplacing(),
-            lost -> InheritedLosses.record(database, flows, lost));
+            lost -> {
+              if (OneWayLosses.record(database, flows, lost)) {
+                onDoubt.accept(target.peer);
+              }
+            });
       }
     }
     // A node without any target has no recovery whose start it would have to remember.

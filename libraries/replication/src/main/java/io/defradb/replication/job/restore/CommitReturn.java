@@ -198,7 +198,7 @@ public record CommitReturn(
         .thenApplyAsync(
             results -> {
               boolean hasAll = fetched(peer, collection, lost, results);
-              InheritedLosses.resolve(
+              OneWayLosses.resolve(
                   database,
                   collection,
                   inherited.stream()

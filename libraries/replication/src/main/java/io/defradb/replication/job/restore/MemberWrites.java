@@ -37,6 +37,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Finds the writes of a fleet's member that its lost commits have displaced after a restore. A hub
@@ -56,7 +57,7 @@ public final class MemberWrites {
   private final ReturnedDeletions deletions;
   private final LostWrites lostWrites;
   private final LostWrites deviceWrites;
-  private final Members members;
+  private final Supplier<Members> members;
   private final Task task;
   private volatile Consumer<Set<String>> onSigners = signers -> {};
   private volatile long position;
@@ -69,7 +70,7 @@ public final class MemberWrites {
       Database database,
       String feedId,
       BooleanSupplier isHub,
-      Members members,
+      Supplier<Members> members,
       InstantSource clock,
       CommitRecovery recovery,
       LostWrites lostWrites,
@@ -86,7 +87,7 @@ public final class MemberWrites {
     stored = in == null ? -1 : in.varint();
     position = in == null ? newest : Math.min(stored, newest);
     var start = new RestorePoint(feedId, newest, false, clock.instant());
-    restore = in == null ? start : start.after(in, members);
+    restore = in == null ? start : start.after(in, members.get());
     this.lostWrites = lostWrites.since(restore);
     if (in != null) {
       store(position);
@@ -102,7 +103,7 @@ public final class MemberWrites {
    * Examines the new entries of a member's log soon. Call it periodically and when the log grows.
    */
   public void request() {
-    if (isHub.getAsBoolean() || !members.members().isEmpty()) {
+    if (isHub.getAsBoolean() || !members.get().members().isEmpty()) {
       task.request(DELAY);
     }
   }
@@ -129,7 +130,10 @@ public final class MemberWrites {
       lastReturned.values().forEach(it -> repeatLost(lostWrites, it));
       reportLosses(found, candidates);
     } else {
-      lastReturned.values().forEach(it -> repeatLost(deviceWrites, it));
+      for (Received commit : lastReturned.values()) {
+        repeatLost(deviceWrites, commit);
+        OneWayLosses.resolve(database, commit.collection, List.of(commit.docId));
+      }
     }
     position = batch.lastSeq();
     if (!found.isEmpty()

@@ -103,14 +103,9 @@ final class RecoveryState {
     return isAwaited;
   }
 
-  /** Returns whether this node replaces a device, and has tried to fetch its commits. */
-  synchronized boolean isReplacing() {
-    return hasPassed && !scope.isOwn();
-  }
-
-  /** Returns whether writes can still lose against commits that this node does not get. */
-  synchronized boolean mayLackCommits() {
-    return isReplacing() || (hasPassed && phase != Phase.RECOVERED);
+  /** Returns whether this node has tried to fetch the commits that the peer lists. */
+  synchronized boolean hasPassed() {
+    return hasPassed;
   }
 
   /** The peer has connected, or the flows have changed. It may have been upgraded. */

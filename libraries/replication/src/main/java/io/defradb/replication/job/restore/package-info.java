@@ -13,13 +13,14 @@
  *   <li><b>Find the earlier commits.</b> After every start, {@code CommitRecovery} has a {@code
  *       TargetRecovery} ask each target of a replicator. {@code RecoveryState} decides when. {@code
  *       TruncatedHistories} asks about the keys that were created again. A hub cannot ask its
- *       devices, so {@code MemberWrites} finds the commits that they return in its own log.
+ *       devices, so {@code MemberWrites} finds the commits that they return in its own log. It also
+ *       finds the commits of a copy of a device, which the device's check has fetched.
  *   <li><b>Fetch them.</b> {@code CommitReturn} does that, and reports a commit that does not
  *       return. Under a size limit, {@code RecoveryRoom} leaves out the oldest documents, a summary
  *       replaces a long history, and {@code PacedFetch} waits for retention.
  *   <li><b>Judge the later writes.</b> {@code DisplacedWrites} finds them, {@code WriteFate} says
  *       whether to keep the value, write it again or report it, and {@code LostWrites} does that.
- *       {@code ReturnedDeletions}, {@code ReplacedWrites} and {@code InheritedLosses} report the
+ *       {@code ReturnedDeletions}, {@code ReplacedWrites} and {@code OneWayLosses} report the
  *       writes that cannot be repeated.
  * </ol>
  *

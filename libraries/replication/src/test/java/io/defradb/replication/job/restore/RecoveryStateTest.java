@@ -39,12 +39,12 @@ class RecoveryStateTest {
 
   @ParameterizedTest
   @CsvSource({
-    // events, phase, has the list's end, lists earlier runs only, may lack commits
+    // events, phase, has the list's end, lists earlier runs only, has passed
     "own,                 LISTING,   true,  true,  false",
-    "own all,             RECOVERED, true,  false, false",
-    "own all resumed,     RECOVERED, true,  false, false",
+    "own all,             RECOVERED, true,  false, true",
+    "own all resumed,     RECOVERED, true,  false, true",
     "own some,            LISTING,   true,  false, true",
-    "own some all,        RECOVERED, true,  false, false",
+    "own some all,        RECOVERED, true,  false, true",
     "cannot,              SEARCHING, false, true,  false",
     "cannot resumed,      LISTING,   false, true,  false",
     "heir all,            RECOVERED, true,  false, true",
@@ -52,13 +52,13 @@ class RecoveryStateTest {
     "heir all widerEnd,   LISTING,   false, false, true"
   })
   void givenEvents_thenTheStateFollows(
-      String events, Phase phase, boolean hasEnd, boolean isEarlier, boolean mayLack) {
+      String events, Phase phase, boolean hasEnd, boolean isEarlier, boolean hasPassed) {
     RecoveryState state = after(events);
 
     assertThat(state.phase()).isEqualTo(phase);
     assertThat(state.listEnd()).isEqualTo(hasEnd ? END : null);
     assertThat(state.listsEarlierRunsOnly()).isEqualTo(isEarlier);
-    assertThat(state.mayLackCommits()).isEqualTo(mayLack);
+    assertThat(state.hasPassed()).isEqualTo(hasPassed);
   }
 
   @ParameterizedTest

@@ -12,32 +12,37 @@ import io.defradb.schema.CollectionVersion;
 import java.util.List;
 
 /**
- * Records in the account the writes of a replacing or restored device that lose although it has
- * fetched what it could of the earlier commits. In a collection that flows down, the winning commit
- * arrives, and the next write wins. So only collections that the device may not read are concerned.
+ * Records in the account the writes of a device that have lost at a hub against commits which the
+ * device does not receive. In a collection that flows down, the winning commit arrives, and the
+ * next write wins. So only collections that the device may not read are concerned.
  */
-final class InheritedLosses {
-  private InheritedLosses() {}
+final class OneWayLosses {
+  private OneWayLosses() {}
 
-  /** Adds the documents for which a hub reports a lost write. */
-  static void record(Database database, FlowSettings flows, List<Problem> lost) {
+  /** Adds the documents for which a hub reports a lost write. Returns whether there are any. */
+  static boolean record(Database database, FlowSettings flows, List<Problem> reported) {
+    List<Problem> lost =
+        database.read(transaction ->
+            reported.stream()
+                .filter(it ->
+                    transaction
+                        .catalog()
+                        .activeByName(it.collection())
+                        .filter(flows::onlySends)
+                        .isPresent())
+                .toList());
     if (!lost.isEmpty()) {
       ConflictRetry.OWN.commit(
-          database, transaction -> lost.forEach(it -> record(transaction, flows, it)));
+          database, transaction -> lost.forEach(it -> record(transaction, it)));
     }
+    return !lost.isEmpty();
   }
 
-  private static void record(Transaction transaction, FlowSettings flows, Problem problem) {
+  private static void record(Transaction transaction, Problem problem) {
     var account = new NoticeStore(transaction);
     var docId = new DocId(problem.docId());
     List<DocId> named = account.named(Notice.REPLACED_DEVICE, problem.collection());
-    if (!named.contains(docId)
-        && named.size() < NoticeStore.NAMED_MAX
-        && transaction
-            .catalog()
-            .activeByName(problem.collection())
-            .filter(it -> it.identity().hasKey() && flows.onlySends(it))
-            .isPresent()) {
+    if (!named.contains(docId) && named.size() < NoticeStore.NAMED_MAX) {
       account.add(Notice.REPLACED_DEVICE, problem.collection(), List.of(docId));
     }
   }
