@@ -79,12 +79,6 @@ final class FleetFile {
     return MissingNode.getInstance();
   }
 
-  /** Waits until the hub shows this version for a member. */
-  static void awaitVersion(NodeProcess hub, String name, String version) {
-    Replicas.eventually(
-        () -> assertThat(member(hub, name).at("/report/version").asText()).isEqualTo(version));
-  }
-
   /** Waits until the hub shows a member in this state. */
   static void awaitState(NodeProcess hub, String name, String state) {
     Replicas.eventually(() -> {

@@ -117,10 +117,6 @@ final class NodeProcess implements AutoCloseable {
     return process.pid();
   }
 
-  NodeProgram program() {
-    return program;
-  }
-
   String host() {
     return host;
   }

@@ -12,9 +12,9 @@ import java.util.List;
 enum NodeProgram {
   // The releases are in the order of their age.
   RELEASE_0_1_0("0.1.0", "2f4f5245"),
-  RELEASE_0_1_1("0.1.1", "4233b825"),
   RELEASE_0_2_0("0.2.0", "1eb69326"),
   RELEASE_0_3_0("0.3.0", "2fd514cf"),
+  RELEASE_0_4_0("0.4.0", "b9d87b18"),
   CURRENT(PeerNetwork.VERSION, "");
 
   private static final String BRIEF_PROCESS = "-XX:TieredStopAtLevel=1";
@@ -30,14 +30,6 @@ enum NodeProgram {
   /** Returns the given release and all later ones. */
   static List<NodeProgram> releasesFrom(NodeProgram oldest) {
     return List.of(values()).subList(oldest.ordinal(), CURRENT.ordinal());
-  }
-
-  String version() {
-    return version;
-  }
-
-  boolean isAtLeast(NodeProgram release) {
-    return compareTo(release) >= 0;
   }
 
   /** Prepares a process that runs {@code defradb} with these arguments. */

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <pre>
  * FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 faketime -f -6y \
  *     mvn -o -pl defradb-node -am test -Dtest=ReleaseSamplesMaker \
- *     -Dsurefire.failIfNoSpecifiedTests=false -Dsample.release=RELEASE_0_3_0
+ *     -Dsurefire.failIfNoSpecifiedTests=false -Dsample.release=RELEASE_0_4_0
  * </pre>
  */
 class ReleaseSamplesMaker {

@@ -1,6 +1,5 @@
 package io.defradb.node.release;
 
-import static io.defradb.node.release.NodeProgram.RELEASE_0_1_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -55,18 +54,12 @@ final class Replicas {
             .as("commits of %s at %s and %s", type, other, first)
             .isNotEmpty()
             .isEqualTo(commits(first, reader, type));
-        if (hasDigests(first) && hasDigests(other)) {
-          assertThat(digest(other, reader, type))
-              .as("digest of %s at %s and %s", type, other, first)
-              .isNotEmpty()
-              .isEqualTo(digest(first, reader, type));
-        }
+        assertThat(digest(other, reader, type))
+            .as("digest of %s at %s and %s", type, other, first)
+            .isNotEmpty()
+            .isEqualTo(digest(first, reader, type));
       });
     }
-  }
-
-  private static boolean hasDigests(NodeProcess node) {
-    return node.program().isAtLeast(RELEASE_0_1_1);
   }
 
   private static String digest(NodeProcess node, Person reader, String type)
