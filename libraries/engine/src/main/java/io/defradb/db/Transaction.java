@@ -204,6 +204,13 @@ public interface Transaction extends AutoCloseable {
   /** Lets the commit use the reserve of a full disk, because it can end a right. */
   default void markUrgent() {}
 
+  /**
+   * Lets the commit return before its sync, whatever the durability of the database. Use it for
+   * progress that the node makes again after a power failure. A transaction whose origin is a peer
+   * needs no mark, because its acknowledgement waits for {@link Database#whenSynced}.
+   */
+  default void markRepeatable() {}
+
   /** Discards uncommitted changes. Idempotent. */
   @Override
   void close();

@@ -17,7 +17,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Commits concurrent transactions in groups: one committing thread writes a single batch for all
  * queued transactions, in the order of arrival. Sequence numbers are assigned only to transactions
- * without a conflict. A change of the catalog is always synced.
+ * without a conflict.
+ *
+ * <p>A group shares one sync, and becomes visible after it. Meanwhile, the transactions of the next
+ * group run, sign and encode their commits on their own threads. A change of the catalog is always
+ * synced, and a group of repeatable transactions is left to the next sync.
  *
  * <p>All private methods require the database's lock. Only {@link #writeUnlocked} releases it.
  */
@@ -27,6 +31,7 @@ final class GroupCommitter {
   private final CommittedState state;
   private final KeyValueStore store;
   private final Durability durability;
+  private final SharedSyncs syncs;
   private final BlockIndex blockIndex;
   private final ReentrantLock lock;
   private final WriteScheduler scheduler;
@@ -63,12 +68,14 @@ final class GroupCommitter {
       CommittedState state,
       KeyValueStore store,
       Durability durability,
+      SharedSyncs syncs,
       BlockIndex blockIndex,
       ReentrantLock lock,
       WriteScheduler scheduler) {
     this.state = state;
     this.store = store;
     this.durability = durability;
+    this.syncs = syncs;
     this.blockIndex = blockIndex;
     this.lock = lock;
     this.scheduler = scheduler;
@@ -180,13 +187,25 @@ final class GroupCommitter {
         (accepted.members.size() == 1 && accepted.members.get(0).encoded.transaction().isRemoval())
             || accepted.batch.operations().stream()
                 .allMatch(OverlayLocalState::isDeliveryProgress));
-    store.write(accepted.batch, accepted.catalog == null ? durability : Durability.SYNC);
+    store.write(accepted.batch, durability(accepted));
+  }
+
+  private Durability durability(Accepted accepted) {
+    if (accepted.catalog != null) {
+      return Durability.SYNC;
+    }
+    return accepted.members.stream().allMatch(it -> it.encoded.transaction().isRepeatable())
+        ? Durability.OS
+        : durability;
   }
 
   private void publish(Accepted stored) {
     for (Waiting each : stored.members) {
       state.addWrites(each.encoded.written());
       each.isDone = true;
+    }
+    if (!stored.batch.isEmpty() && durability(stored) == Durability.SYNC) {
+      syncs.noteSynced(stored.lastSeq);
     }
     scheduler.setCatalogWritten(false); // a listener may begin a transaction
     if (stored.catalog != null) {

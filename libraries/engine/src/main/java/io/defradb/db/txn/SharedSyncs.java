@@ -3,7 +3,6 @@ package io.defradb.db.txn;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.storage.KeyValueStore;
-import io.defradb.storage.KeyValueStore.Durability;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -20,7 +19,6 @@ final class SharedSyncs {
   private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
 
   private final KeyValueStore store;
-  private final boolean isEachCommitSynced;
   private final Executor executor;
   private final LongSupplier lastSeq;
   private final AtomicLong syncedSeq = new AtomicLong();
@@ -28,18 +26,20 @@ final class SharedSyncs {
   /** The sync that is requested and has not begun. */
   private @Nullable CompletableFuture<Void> next;
 
-  SharedSyncs(KeyValueStore store, DatabaseOptions options, LongSupplier lastSeq) {
+  SharedSyncs(KeyValueStore store, Executor executor, LongSupplier lastSeq) {
     this.store = store;
-    this.isEachCommitSynced = options.durability() == Durability.SYNC;
-    this.executor = options.syncing();
+    this.executor = executor;
     this.lastSeq = lastSeq;
   }
 
   void sync() {
     long seq = lastSeq.getAsLong();
-    if (!isEachCommitSynced) {
-      store.sync();
-    }
+    store.sync();
+    noteSynced(seq);
+  }
+
+  /** Records that the log is on the disk up to an entry. */
+  void noteSynced(long seq) {
     syncedSeq.accumulateAndGet(seq, Math::max);
   }
 
@@ -51,9 +51,9 @@ final class SharedSyncs {
   /** Returns whether nothing needs a sync, and then advances {@link #syncedSeq} to the end. */
   boolean advanceIfSynced() {
     long seq = lastSeq.getAsLong();
-    boolean isSynced = isEachCommitSynced || store.isSynced();
+    boolean isSynced = store.isSynced();
     if (isSynced) {
-      syncedSeq.accumulateAndGet(seq, Math::max);
+      noteSynced(seq);
     }
     return isSynced;
   }

@@ -93,10 +93,10 @@ public final class StoreDatabase implements Database {
     this.state = state;
     this.generations = new AtomicLong(state.catalog().generation());
     this.memory = new TransactionMemory(store, options.limits());
+    this.syncs = new SharedSyncs(store, options.syncing(), state::lastSeq);
     this.groups =
-        new GroupCommitter(state, store, options.durability(), blockIndex, lock, scheduler);
+        new GroupCommitter(state, store, options.durability(), syncs, blockIndex, lock, scheduler);
     this.large = new LargeWriter(state, store, options.durability(), blockIndex, lock, scheduler);
-    this.syncs = new SharedSyncs(store, options, state::lastSeq);
   }
 
   /**

@@ -97,6 +97,7 @@ final class StoreTransaction implements Transaction {
   private long @Nullable [] written;
   private long counted;
   private boolean isUrgent;
+  private boolean isRepeatable;
   private boolean isClosed;
 
   StoreTransaction(
@@ -304,6 +305,16 @@ final class StoreTransaction implements Transaction {
   @Override
   public void markUrgent() {
     isUrgent = true;
+  }
+
+  @Override
+  public void markRepeatable() {
+    isRepeatable = true;
+  }
+
+  /** Returns whether this node or a peer repeats the transaction if a power failure takes it. */
+  boolean isRepeatable() {
+    return isRepeatable || target.origin() instanceof Origin.Remote;
   }
 
   boolean isUrgent() {

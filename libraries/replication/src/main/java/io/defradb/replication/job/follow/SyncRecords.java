@@ -109,6 +109,11 @@ public record SyncRecords(Database database) {
   }
 
   private void write(Consumer<LocalState> change) {
-    ConflictRetry.OWN.commit(database, it -> change.accept(it.local()));
+    ConflictRetry.OWN.commit(
+        database,
+        transaction -> {
+          transaction.markRepeatable(); // an older position only repeats a pull
+          change.accept(transaction.local());
+        });
   }
 }

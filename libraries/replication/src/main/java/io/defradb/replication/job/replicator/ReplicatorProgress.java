@@ -158,7 +158,7 @@ final class ReplicatorProgress implements RetryQueue {
       PushBatch pushBatch, Collection<String> failed, Set<String> acknowledged, boolean isAll) {
     List<PushItem> items = pushBatch.items();
     Instant now = clock.instant();
-    store.change(
+    store.advance(
         peer,
         state ->
             state == null

@@ -110,18 +110,34 @@ record ReplicatorStore(Database database, Consumer<PeerId> beforeChange) {
       Function<@Nullable ReplicatorState, @Nullable ReplicatorState> change,
       Collection<String> pending,
       Collection<String> acknowledged) {
-    return change(peer, change, pending, acknowledged, List.of());
+    return write(peer, change, pending, acknowledged, List.of(), false);
   }
 
-  /** Changes the state and the pending names, and stores documents that the peer has. */
-  @Nullable ReplicatorState change(
+  /**
+   * Stores the progress of pushes like {@link #change}, and the documents that the peer has. It
+   * waits for no sync, because a power failure only makes the replicator push again.
+   */
+  void advance(
       PeerId peer,
       Function<@Nullable ReplicatorState, @Nullable ReplicatorState> change,
       Collection<String> pending,
       Collection<String> acknowledged,
       Collection<SentDocument> sent) {
+    write(peer, change, pending, acknowledged, sent, true);
+  }
+
+  private @Nullable ReplicatorState write(
+      PeerId peer,
+      Function<@Nullable ReplicatorState, @Nullable ReplicatorState> change,
+      Collection<String> pending,
+      Collection<String> acknowledged,
+      Collection<SentDocument> sent,
+      boolean isRepeatable) {
     return ConflictRetry.OWN.run(() -> {
       try (Transaction transaction = database.begin(false)) {
+        if (isRepeatable) {
+          transaction.markRepeatable();
+        }
         LocalState local = transaction.local();
         ReplicatorState before = read(local, peer);
         ReplicatorState after = change.apply(before);

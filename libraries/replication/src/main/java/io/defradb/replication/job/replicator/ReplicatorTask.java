@@ -228,7 +228,7 @@ final class ReplicatorTask {
    * connected receives none of them, so nothing is stored then.
    */
   private Outcome deliverNew(PushBatch batch) {
-    store.change(peer, state -> state, Set.of(), Set.of(), batch.entering());
+    store.advance(peer, state -> state, Set.of(), Set.of(), batch.entering());
     return deliver(batch);
   }
 
