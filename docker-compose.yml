@@ -4,6 +4,9 @@
 #
 # Edges 9181, 9184, 9185, hubs 9182, 9183, Kafka 9092, Connect 8083, S3 8333, Prometheus 9090, Grafana 3000: on this machine only.
 #
+# Callers outside a node's container need a login. All nodes accept the key that the first hub creates:
+#   docker compose exec hub cat admin.key
+#
 # Services that mount files of the clone run as root: with umask 077, only the files' owner and root can read them.
 x-node: &node
   image: ${DEFRADB_IMAGES:-}defradb:${DEFRADB_VERSION:-latest}
@@ -34,6 +37,7 @@ services:
       - hub-data:/var/lib/defradb
 
   # Applies config/fleet.yaml, and writes a token for each other member into the volume invitations.
+  # The other members, the connectors and Prometheus get the hub's key.
   fleet:
     <<: *node
     user: root
@@ -45,10 +49,14 @@ services:
       - ./config/docker/begin.sh:/opt/begin.sh:ro
       - ./config/fleet.yaml:/opt/fleet.yaml:ro
       - invitations:/invitations
+      - hub-data:/hub:ro
+      - login:/login
     environment:
       HUB: http://127.0.0.1:9181
       FLEET: /opt/fleet.yaml
       INVITATIONS: /invitations
+      HUB_KEY: /hub/admin.key
+      SHARED_KEY: /login/admin.key
     healthcheck:
       disable: true
     depends_on:
@@ -133,6 +141,8 @@ services:
       CONNECT_BOOTSTRAP_SERVERS: kafka:9093
     ports:
       - "127.0.0.1:8083:8083"
+    volumes:
+      - login:/login:ro
     depends_on:
       kafka:
         condition: service_healthy
@@ -199,6 +209,7 @@ services:
       - ./config/monitoring/prometheus.yml:/etc/prometheus/prometheus.yml:ro
       - ./config/monitoring/alerts.yml:/etc/prometheus/alerts.yml:ro
       - prometheus-data:/prometheus
+      - login:/login:ro
 
   grafana:
     image: grafana/grafana:12.2.0
@@ -224,5 +235,6 @@ volumes:
   invitations:
   kafka-data:
   lake-data:
+  login:
   objects-data:
   prometheus-data:

@@ -13,7 +13,15 @@ spec:
   statusStorageTopic: defradb-connect-status
   config:
     exactly.once.source.support: enabled
+    config.providers: env
+    config.providers.env.class: org.apache.kafka.common.config.provider.EnvVarConfigProvider
+    config.providers.env.param.allowlist.pattern: DEFRADB_CONNECT_.*
   template:
+    connectContainer:
+      env:
+        - name: DEFRADB_CONNECT_KEY
+          valueFrom:
+            secretKeyRef: {name: defradb-hub, key: admin-key}
     pod:
       tmpDirSizeLimit: 2Gi # the Iceberg connector writes each upload there first
   build:
@@ -39,6 +47,7 @@ spec:
   tasksMax: 1
   config:
     defradb.url: http://defradb-hub:9181
+    defradb.api.key: ${env:DEFRADB_CONNECT_KEY}
     topic.prefix: defradb
     collection.include.list: Reading
     snapshot.after.restore: when_unsure
@@ -56,6 +65,7 @@ spec:
   tasksMax: 1
   config:
     defradb.url: http://defradb-hub:9181
+    defradb.api.key: ${env:DEFRADB_CONNECT_KEY}
     topics: settings
     collection.name.format: Setting
     insert.mode: upsert

@@ -32,11 +32,14 @@ spec:
       containers:
         - name: defradb
           image: registry.example/defradb:0.5.0
-          args: [start, --peers-on-api, --no-mdns, --durability=sync]
+          args: [start, --peers-on-api, --no-mdns]
           env:
             - name: DEFRA_KEYRING_SECRET
               valueFrom:
                 secretKeyRef: {name: defradb-hub, key: keyring-secret}
+            - name: DEFRA_ADMIN_KEY # other pods need a login; connect.yaml uses this key
+              valueFrom:
+                secretKeyRef: {name: defradb-hub, key: admin-key}
           ports:
             - {name: http, containerPort: 9181}
           resources:

@@ -7,6 +7,8 @@ rule_files:
 
 scrape_configs:
   - job_name: nodes
+    authorization:
+      credentials_file: /login/admin.key # any API key of the nodes
     static_configs:
       - targets: ["edge:9181", "edge-2:9181", "edge-3:9181", "hub:9181", "hub-b:9181"]
   - job_name: connect

@@ -42,7 +42,8 @@ public final class ErrorResponses {
   public static Response loginRequired(String nodeDid) {
     var json = new JsonWriter().beginObject();
     json.name("error")
-        .string("authentication required: send a token, an API key or a client certificate");
+        .string(
+            "authentication required: send a token, an API key or a client certificate. A node without an owner has its administrator's key in admin.key in its root directory");
     json.name("code").string(ErrorCode.FORBIDDEN.name()).name("DID").string(nodeDid);
     return Response.json(401, json.endObject());
   }

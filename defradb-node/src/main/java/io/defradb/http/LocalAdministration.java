@@ -4,9 +4,15 @@ import io.defradb.acp.NodeAccess;
 
 /**
  * Guards the operations that must not be open by default. Node access control applies whatever its
- * scope is. While it is not enabled, only programs on the node's machine are allowed.
+ * scope is. While it is not enabled, only programs on the node's machine and the administrator's
+ * key are allowed.
  */
 public final class LocalAdministration {
+  /** The name of the API keys that administer a node without an owner. */
+  public static final String KEY_NAME = "admin";
+
+  public static final String KEY_PRINCIPAL = "did:apikey:" + KEY_NAME;
+
   private LocalAdministration() {}
 
   /**
@@ -20,7 +26,9 @@ public final class LocalAdministration {
             transaction -> {
               NodeAccess access = transaction.nodeAccess();
               access.require(call.principal(), permission);
-              return access.status() == NodeAccess.Status.ENABLED;
+              return access.status() == NodeAccess.Status.ENABLED
+                  || (access.status() == NodeAccess.Status.NOT_CONFIGURED
+                      && call.principal().did().equals(KEY_PRINCIPAL));
             });
     // A web page acts for a caller that may be anywhere.
     return isAdministrator || (call.isLocal() && call.header("Origin") == null);

@@ -1,5 +1,7 @@
 package io.defradb.http;
 
+import io.defradb.acp.NodeAccess.Permission;
+import io.defradb.acp.Principal;
 import io.defradb.error.DefraException;
 import java.net.InetAddress;
 import java.security.cert.X509Certificate;
@@ -12,12 +14,14 @@ public interface LoginCheck {
    *
    * @param authorization the value of the header; {@code null} or empty = none
    * @param host the Host header in lower case
+   * @param isLocal whether the client is on the node's machine
    * @param certificate the client's certificate, which TLS has verified; {@code null} = none
    */
   record Attempt(
       @Nullable String authorization,
       String host,
       InetAddress address,
+      boolean isLocal,
       @Nullable X509Certificate certificate) {}
 
   /**
@@ -29,10 +33,16 @@ public interface LoginCheck {
    */
   Credentials login(Attempt attempt);
 
-  /** Returns whether anonymous callers are rejected. */
-  default boolean isRequired() {
+  /** Returns whether a caller on this machine, or on another machine, needs a login. */
+  default boolean isRequiredOf(boolean isLocal) {
     return false;
   }
+
+  /**
+   * Throws FORBIDDEN unless a caller on another machine may use a permission. Node access control
+   * alone would allow everything while it is not enabled.
+   */
+  default void requireOfRemote(Principal principal, Permission permission) {}
 
   /** Returns whether a login may wait for another server, which an event loop must not do. */
   default boolean mayBlock() {

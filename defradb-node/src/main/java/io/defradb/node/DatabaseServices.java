@@ -22,7 +22,6 @@ import io.defradb.http.endpoint.backup.BackupPaths;
 import io.defradb.http.endpoint.backup.Transfers;
 import io.defradb.http.endpoint.backup.WrittenExports;
 import io.defradb.http.endpoint.node.NodeControl;
-import io.defradb.http.login.LoginStore;
 import io.defradb.identity.Identity;
 import io.defradb.replication.Replication;
 import io.defradb.storage.KeyValueStore;
@@ -34,7 +33,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -188,15 +186,6 @@ final class DatabaseServices implements AutoCloseable {
   /** Returns the registered consumers of the change feed. */
   List<FeedConsumer> consumers() {
     return httpApiFactory.feed().consumers();
-  }
-
-  /** Returns whether an administrator has defined roles. */
-  boolean hasRoles() {
-    try (Transaction transaction = engine.database().begin(true)) {
-      return !new LoginStore(transaction.local(), Map.of(), InstantSource.system())
-          .roleNames()
-          .isEmpty();
-    }
   }
 
   NodeAccess.Status nodeAccess() {

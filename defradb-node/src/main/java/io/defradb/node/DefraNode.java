@@ -90,6 +90,7 @@ public final class DefraNode implements AutoCloseable {
   private @Nullable HttpServer server;
   private volatile @Nullable CertificateRenewal renewal;
   private volatile Auditor auditor = Auditor.NONE;
+  private volatile @Nullable String administratorKey;
   private boolean isClosed;
 
   private DefraNode(
@@ -327,12 +328,7 @@ public final class DefraNode implements AutoCloseable {
 
   private void listen(HttpServer httpServer, @Nullable String joinToken) {
     server = httpServer;
-    ExposureCheck exposure =
-        ExposureCheck.of(
-            httpServer.address(), httpServer.isSecure(), databaseServices.nodeAccess(), config);
-    if (databaseServices.nodeAccess() == NodeAccess.Status.NOT_CONFIGURED) {
-      exposure.requireEffectiveLogins(); // an administrator who has disabled it can enable it again
-    }
+    installAdministratorKey();
     AuditSettings audit = config.api().audit();
     if (audit != null) {
       auditor = new AuditLog(audit, InstantSource.system());
@@ -357,12 +353,22 @@ public final class DefraNode implements AutoCloseable {
     if (config.api().hasConsole()) {
       LOG.info("Providing the console at {}/", url);
     }
-    exposure.warnings().forEach(LOG::warn);
-    if (!config.api().logins().isRequired() && databaseServices.hasRoles()) {
-      LOG.warn(
-          "The node has roles, but they restrict nobody, and anonymous callers are served: set api.require-auth in config.yaml");
-    }
+    exposure().warnings().forEach(LOG::warn);
     scheduleWarmUp(peers());
+  }
+
+  private ExposureCheck exposure() {
+    return new ExposureCheck(
+        httpAddress(),
+        config.api().tls() != null,
+        databaseServices.nodeAccess() != NodeAccess.Status.NOT_CONFIGURED,
+        config.api().logins());
+  }
+
+  private void installAdministratorKey() {
+    if (exposure().needsAdministratorKey()) {
+      administratorKey = new AdministratorKey(config, random).install(databaseServices.database());
+    }
   }
 
   private void adopt(UpgradedConnection connection) {
@@ -433,6 +439,14 @@ public final class DefraNode implements AutoCloseable {
     } catch (URISyntaxException invalid) {
       throw new IllegalStateException("a URL cannot contain the host name " + host, invalid);
     }
+  }
+
+  /**
+   * Returns the API key with which other machines administer this node. It is empty if the node has
+   * an owner, allows anonymous callers, or listens on loopback only.
+   */
+  public Optional<String> administratorKey() {
+    return Optional.ofNullable(administratorKey);
   }
 
   /** Returns the multiaddrs at which peers can dial this node, each with its peer ID. */
@@ -538,6 +552,7 @@ public final class DefraNode implements AutoCloseable {
       deleteStore(config.store().directory());
     }
     databaseServices = open(StoreOpener.location(config).openFiles());
+    installAdministratorKey();
     services = openNetwork();
     network = services;
     if (services != null) {

@@ -1,5 +1,6 @@
 package io.defradb.node;
 
+import io.defradb.http.login.LoginSettings;
 import io.defradb.acp.NodeAccess;
 import io.defradb.api.PublicApi;
 import io.defradb.crypto.KeyType;
@@ -39,6 +40,7 @@ public final class DefraNodeBuilder {
   private boolean hasConsole;
   private boolean hasKeyExchange;
   private boolean isDevelopment;
+  private boolean allowsAnonymous;
   private boolean allowsPublicDocuments;
 
   DefraNodeBuilder() {}
@@ -62,8 +64,8 @@ public final class DefraNodeBuilder {
   }
 
   /**
-   * Sets the address of the HTTP API. Without an {@link #owner}, every client that reaches it can
-   * administer the node.
+   * Sets the address of the HTTP API. Clients on other machines need a login, such as {@link
+   * DefraNode#administratorKey} or the identity of the {@link #owner}.
    *
    * @param port 0 = any free port
    */
@@ -86,6 +88,12 @@ public final class DefraNodeBuilder {
   /** Enables node access control, with the identity that owns the node. */
   public DefraNodeBuilder owner(Identity owner) {
     this.owner = owner;
+    return this;
+  }
+
+  /** Serves clients on other machines without a login, like those on this machine. */
+  public DefraNodeBuilder allowAnonymous() {
+    allowsAnonymous = true;
     return this;
   }
 
@@ -149,10 +157,12 @@ public final class DefraNodeBuilder {
    */
   public DefraNode start() {
     Path root = directory == null ? unusedDirectory() : directory;
+    var logins =
+        new LoginSettings(false, Duration.ZERO, null, null, List.of(), allowsAnonymous, null);
     return DefraNode.startInApplication(
         new NodeConfig(
             root,
-            new NodeConfig.Api(httpHost, httpPort, List.of(), tls, hasConsole),
+            new NodeConfig.Api(httpHost, httpPort, List.of(), tls, hasConsole).with(logins, null),
             new NodeConfig.Store(
                 directory == null, root.resolve("data"), keyring != null, durability),
             new NodeConfig.Keys(keyring, /* isSigning= */ true, KeyType.SECP256K1),

@@ -30,7 +30,7 @@ record DisabledFleet(String reason) implements Fleet {
 
   static DisabledFleet withoutNetwork() {
     return new DisabledFleet(
-        "a fleet needs the peer-to-peer network; start the node without --no-p2p");
+        "a fleet needs the peer-to-peer network; start the node with --no-p2p=false");
   }
 
   DefraException error() {

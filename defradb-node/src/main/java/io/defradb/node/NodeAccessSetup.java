@@ -52,7 +52,8 @@ final class NodeAccessSetup {
 
   private static void configure(Transaction transaction, NodeConfig.Acp config) {
     if (!config.isNodeEnabled()) {
-      LOG.info("Node access control is off, so every caller may administer this node");
+      LOG.info(
+          "Node access control is off, so every caller on this machine may administer this node");
       return;
     }
     Identity identity = config.identity();

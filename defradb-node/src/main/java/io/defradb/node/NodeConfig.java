@@ -148,7 +148,9 @@ public record NodeConfig(
           SLOW_QUERY);
     }
 
-    /** Creates a configuration that serves anonymous callers, without an audit log. */
+    /**
+     * Creates a configuration that serves anonymous callers on this machine, without an audit log.
+     */
     public Api(
         String host,
         int port,

@@ -137,6 +137,7 @@ final class SettingsCopy {
 
   private static void addLogins(Map<String, Object> values, LoginSettings logins) {
     Duration lifetime = logins.tokenLifetimeMax();
+    values.put("api.allow-anonymous", logins.allowsAnonymous());
     values.put("api.require-auth", logins.isRequired());
     values.put(
         "api.token-lifetime", lifetime.isZero() ? "0" : Math.max(1, lifetime.toSeconds()) + "s");

@@ -17,19 +17,21 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the variables and the keys of {@code config.yaml} that have no effect, but were meant as
- * settings that concern security.
+ * Finds the unknown keys of {@code config.yaml}, and the variables that have no effect but were
+ * meant as settings that concern security. Other programs share the environment, so other variables
+ * are tolerated.
  */
 final class MisspelledSettings {
   /** Matches a variable, also after a command of another shell, such as {@code set}. */
   private static final Pattern VARIABLE = Pattern.compile("(?i)(?:\\w+\\s+)?DEFRA(?:DB)?_(.+)");
 
   /**
-   * Matches keys that concern security, whatever setting they were meant as. A section is a key if
-   * it has a text instead of settings.
+   * Matches variables that concern security, whatever setting they were meant as. Kubernetes and
+   * Docker create variables with {@code _SERVICE_} and {@code _PORT} for linked services.
    */
   private static final Pattern TELLING =
-      Pattern.compile("^api$|^keyring|acp|auth(?!or)|audit|tls|ssl|oidc|encrypt|login|passphrase");
+      Pattern.compile(
+          "DEFRA_(?!.*(SERVICE_|PORT)).*(ACP|AUTH(?!OR)|AUDIT|TLS|SSL|OIDC|ENCRYPT|LOGIN).*");
 
   private static final int LETTERS_PER_TYPO = 6;
 
@@ -48,8 +50,9 @@ final class MisspelledSettings {
       if (name.matches() && (unknown.contains(variable) || !variable.startsWith("DEFRA_"))) {
         nearest(name.group(1))
             .filter(it -> !variables.contains(it.variable()))
-            .ifPresent(it ->
-                mistakes.add(variable + " is not a setting: did you mean " + it.variable() + "?"));
+            .map(it -> ": did you mean " + it.variable() + "?")
+            .or(() -> Optional.of("").filter(any -> TELLING.matcher(variable).matches()))
+            .ifPresent(advice -> mistakes.add(variable + " is not a setting" + advice));
       }
     }
     for (String key : keys) {
@@ -59,7 +62,7 @@ final class MisspelledSettings {
       // A section without settings may hold values that the right section repeats.
       Optional<Setting> meant =
           nearest(key).filter(it -> unknown.contains(key) || !keys.contains(it.key()));
-      if (meant.isPresent() || (unknown.contains(key) && TELLING.matcher(key).find())) {
+      if (meant.isPresent() || unknown.contains(key)) {
         mistakes.add(
             key
                 + " in config.yaml is not a setting"
@@ -73,7 +76,12 @@ final class MisspelledSettings {
   private static Optional<Setting> nearest(String name) {
     return Stream.concat(
             SecuritySettings.ALL.stream(),
-            Stream.of(Setting.NO_ENCRYPTION, Setting.KEYRING_BACKEND, Setting.KEYRING_SECRET))
+            Stream.of(
+                Setting.NO_MDNS,
+                Setting.SUBNET,
+                Setting.NO_ENCRYPTION,
+                Setting.KEYRING_BACKEND,
+                Setting.KEYRING_SECRET))
         .filter(it -> typos(name, it) < Integer.MAX_VALUE)
         .min(Comparator.comparingInt(it -> typos(name, it)));
   }

@@ -49,8 +49,24 @@ final class SecuritySettings {
           Setting.NO_CONSOLE,
           Setting.NO_P2P,
           Setting.KEY_EXCHANGE,
+          Setting.ALLOW_ANONYMOUS,
           Setting.ALLOW_PUBLIC_DOCUMENTS,
           Setting.DEVELOPMENT);
+
+  /** The settings that protect or narrow, so that an empty value must not count as the default. */
+  static final List<Setting> NEED_A_VALUE =
+      with(
+              ALL,
+              Setting.NO_MDNS,
+              Setting.SUBNET,
+              Setting.PEER_CA_FILE,
+              Setting.MQTT_CA_FILE,
+              Setting.DURABILITY)
+          .stream()
+          .filter(it ->
+              !List.of(Setting.ALLOWED_HOSTS, Setting.ALLOWED_ORIGINS, Setting.TRUSTED_PROXIES)
+                  .contains(it))
+          .toList();
 
   /** The settings that together give the API its certificate. */
   static final List<Setting> CERTIFICATE =
@@ -112,7 +128,7 @@ final class SecuritySettings {
     return Settings.parseSwitch(setting.key(), text(file, setting));
   }
 
-  static boolean hasTls(Map<String, Object> file) {
+  private static boolean hasTls(Map<String, Object> file) {
     return isOn(file, Setting.TLS)
         || Stream.of(Setting.PUBLIC_KEY_PATH, Setting.PRIVATE_KEY_PATH, Setting.TLS_DOMAINS)
             .anyMatch(setting -> !isDefault(file, setting));
@@ -127,7 +143,8 @@ final class SecuritySettings {
     String wanted = text(original, setting);
     boolean isSet = !isDefault(original, setting);
     return switch (setting) {
-      case DEVELOPMENT, ALLOW_PUBLIC_DOCUMENTS -> isOn(file, setting) && !isOn(original, setting);
+      case DEVELOPMENT, ALLOW_ANONYMOUS, ALLOW_PUBLIC_DOCUMENTS ->
+          isOn(file, setting) && !isOn(original, setting);
       case NO_P2P, NO_CONSOLE -> isOn(original, setting) && !isOn(file, setting);
       case KEY_EXCHANGE -> !isSet;
       case ALLOWED_HOSTS ->

@@ -92,6 +92,11 @@ public enum Setting {
       "url",
       "127.0.0.1:9181",
       "Address of the HTTP API: host:port, for clients also a URL"),
+  ALLOW_ANONYMOUS(
+      "api.allow-anonymous",
+      "allow-anonymous",
+      false,
+      "Serve callers on other machines without a login, like those on this machine"),
   ALLOWED_HOSTS(
       "api.allowed-hosts",
       "allowed-hosts",
@@ -143,7 +148,7 @@ public enum Setting {
       "api.require-auth",
       "require-auth",
       false,
-      "Reject anonymous callers, and restrict the others to their roles"),
+      "Callers on this machine need a login, too, and are restricted to their roles"),
   SLOW_QUERY(
       "api.slow-query",
       "slow-query",
@@ -346,6 +351,15 @@ public enum Setting {
 
   /** Returns the flag; only for settings that have one. */
   public Flag asFlag() {
+    Flag typed = typedFlag().overridable();
+    return switch (this) {
+      case P2P_ADDRESSES, PEERS, RELAYS, ALLOWED_HOSTS, ALLOWED_ORIGINS, TRUSTED_PROXIES ->
+          typed.allowingEmpty();
+      default -> typed;
+    };
+  }
+
+  private Flag typedFlag() {
     String name = Objects.requireNonNull(flag, "no flag");
     boolean isSwitch = initial instanceof Boolean && this != NODE_ACP; // it takes a value
     if (isSwitch) {

@@ -1,5 +1,6 @@
 package io.defradb.cli.config;
 
+import java.util.Objects;
 import io.defradb.cli.command.Call;
 import io.defradb.cli.command.CommandException;
 import io.defradb.cli.command.Console;
@@ -32,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Resolves the effective value of each configuration setting for a CLI command from its flags, the
  * environment, {@code config.yaml} and the defaults. Precedence: flag, environment (completed by
- * the secret file), {@code config.yaml}, default. The configuration file is read when first needed.
+ * the secret file), the {@link LastingProtections}, {@code config.yaml}, default. The configuration
+ * file is read when first needed.
  */
 public final class Settings {
   /** The environment variable that makes GraphQL errors fail {@code client query}. */
@@ -55,11 +57,17 @@ public final class Settings {
   /** The variable with the node's password at its MQTT broker. */
   public static final String MQTT_PASSWORD = "DEFRA_MQTT_PASSWORD";
 
+  /** The variable with the API key of a node's administrator. */
+  static final String ADMIN_KEY = "DEFRA_ADMIN_KEY";
+
   /** The variable with the caller's API key or OIDC access token. */
   static final String TOKEN = "DEFRA_TOKEN";
 
   /** The variable with the PEM file of the caller's certificate and key. */
   static final String CLIENT_CERTIFICATE = "DEFRA_CLIENT_CERT";
+
+  /** The container image names this secret file, which need not exist. */
+  private static final String IMAGE_SECRET_FILE = "/run/secrets/defradb";
 
   /** The Go node and curl use this variable, too. */
   private static final String TRUSTED = "SSL_CERT_FILE";
@@ -73,6 +81,7 @@ public final class Settings {
           Setting.ACME_CA_FILE,
           Setting.ACME_DIRECTORY,
           Setting.ACME_HTTP_ADDRESS,
+          Setting.ALLOW_ANONYMOUS,
           Setting.ALLOW_PUBLIC_DOCUMENTS,
           Setting.ALLOWED_HOSTS,
           Setting.TOKEN_AUDIENCES,
@@ -143,6 +152,7 @@ public final class Settings {
 
   private String secretText = "";
   private @Nullable Map<String, Object> file;
+  private @Nullable LastingProtections protections;
 
   private Settings(Call call, Map<String, String> environment, Path root) {
     this.call = call;
@@ -184,7 +194,7 @@ public final class Settings {
    */
   public Optional<Identity> identity() {
     return call.text("identity")
-        .or(() -> Optional.ofNullable(environment.get(IDENTITY)))
+        .or(() -> nonEmpty(IDENTITY))
         .map(given -> IdentityKeyReader.identity(call.console(), given));
   }
 
@@ -199,7 +209,7 @@ public final class Settings {
   }
 
   private Optional<String> token(String variable) {
-    Optional<String> token = Optional.ofNullable(environment.get(variable)).map(String::strip);
+    Optional<String> token = nonEmpty(variable).map(String::strip);
     if (token.isPresent() && !token.get().matches("[!-~]+")) {
       throw new CommandException(variable + " is neither an API key nor an access token");
     }
@@ -208,7 +218,7 @@ public final class Settings {
 
   /** Returns the PEM file with the caller's certificate and key; {@code null} = none. */
   public @Nullable Path clientCertificate() {
-    String given = environment.get(CLIENT_CERTIFICATE);
+    String given = nonEmpty(CLIENT_CERTIFICATE).orElse(null);
     return given == null ? null : call.console().folder().resolve(given);
   }
 
@@ -223,17 +233,39 @@ public final class Settings {
 
   /** Returns the token of a fleet from {@code --join}, the environment or the secret file. */
   public Optional<String> joinToken() {
-    if (call.isGiven("join") && call.text("join").orElse("").isBlank()) {
-      throw new CommandException("--join needs the token that `defradb fleet invite` prints");
-    }
-    return call.text("join").or(() -> Optional.ofNullable(environment.get(JOIN)));
+    return call.text("join").or(() -> nonEmpty(JOIN));
   }
 
   /**
-   * Returns the PEM file with the only certificates that a client trusts; {@code null} = those of
-   * the platform.
+   * Returns the PEM file with the only certificates that a client of the node trusts; {@code null}
+   * = those of the platform. A client of the node in the root directory trusts that node's
+   * certificate.
    */
   public @Nullable Path trustedCertificates() {
+    if (givenCertificates() != null || !isOwnNodeWithTls()) {
+      return givenCertificates();
+    }
+    return Stream.of(
+            text(Setting.PUBLIC_KEY_PATH),
+            text(Setting.PRIVATE_KEY_PATH),
+            "certs/server.crt",
+            "certs/server.key")
+        .map(root::resolve)
+        .filter(Settings::hasCertificate)
+        .findFirst()
+        .orElse(null);
+  }
+
+  private static boolean hasCertificate(Path file) {
+    try {
+      return TextEncoding.read(file).contains("BEGIN CERTIFICATE");
+    } catch (IOException missing) {
+      return false;
+    }
+  }
+
+  /** Returns the PEM file that {@code SSL_CERT_FILE} names; {@code null} = none. */
+  public @Nullable Path givenCertificates() {
     String file = environment.getOrDefault(TRUSTED, "");
     return file.isEmpty() ? null : Path.of(file);
   }
@@ -241,6 +273,23 @@ public final class Settings {
   /** Returns a variable of the environment or the secret file. */
   public Optional<String> variable(String name) {
     return Optional.ofNullable(environment.get(name)).filter(value -> !value.isEmpty());
+  }
+
+  /** Returns a variable, and throws if it is empty: a script has probably lost its value. */
+  private Optional<String> nonEmpty(String name) {
+    if (isEmpty(name)) {
+      throw new CommandException(name + " is empty: give it a value, or unset it");
+    }
+    return variable(name);
+  }
+
+  private boolean isEmpty(String name) {
+    return "".equals(environment.getOrDefault(name, call.console().environment().get(name)));
+  }
+
+  /** Returns the API key that administers the node; empty = the node creates it. */
+  public Optional<String> administratorKey() {
+    return nonEmpty(ADMIN_KEY).map(String::strip);
   }
 
   /** Returns the password of a keyring of files. */
@@ -267,12 +316,18 @@ public final class Settings {
 
   /** Returns the address for clients. It has TLS if the node in the root directory has. */
   public String nodeAddress() {
-    String address = text(Setting.ADDRESS);
-    return !address.contains("://")
-            && isFromFile(Setting.ADDRESS)
-            && SecuritySettings.hasTls(fileValues())
-        ? "https://" + address
-        : address;
+    if (!call.isGiven("url")) {
+      nonEmpty(Setting.ADDRESS.variable());
+    }
+    return (isOwnNodeWithTls() ? "https://" : "") + text(Setting.ADDRESS);
+  }
+
+  private boolean isOwnNodeWithTls() {
+    return !text(Setting.ADDRESS).contains("://")
+        && isFromFile(Setting.ADDRESS)
+        && (isOn(Setting.TLS)
+            || Stream.of(Setting.PUBLIC_KEY_PATH, Setting.PRIVATE_KEY_PATH, Setting.TLS_DOMAINS)
+                .anyMatch(setting -> !text(setting).isEmpty()));
   }
 
   /** Returns the root directory of the node. */
@@ -286,7 +341,9 @@ public final class Settings {
 
   /** Returns the namespace in the system keyring; {@code null} if the keyring consists of files. */
   public @Nullable String systemKeyring() {
-    return text(Setting.KEYRING_BACKEND).equals("system") ? text(Setting.KEYRING_NAMESPACE) : null;
+    return word(Setting.KEYRING_BACKEND, "file", "system").equals("system")
+        ? text(Setting.KEYRING_NAMESPACE)
+        : null;
   }
 
   /** Returns the directory of a keyring of files. */
@@ -337,25 +394,35 @@ public final class Settings {
   }
 
   public List<String> list(Setting setting) {
-    boolean isList = setting.initial() instanceof List<?>;
+    List<String> values = given(setting);
+    if (values == null) {
+      Object value =
+          LastingProtections.ALL.contains(setting) ? protections().valueOf(setting) : null;
+      if (value == null) {
+        value = Objects.requireNonNullElse(fromFile(setting), setting.initial());
+      }
+      values =
+          value instanceof List<?> items
+              ? items.stream().map(String::valueOf).toList()
+              : split(setting, String.valueOf(value));
+    }
+    return LastingProtections.isOff(setting, String.join(",", values)) ? List.of() : values;
+  }
+
+  /** Returns the value of the flag or the variable; {@code null} if neither is set. */
+  private @Nullable List<String> given(Setting setting) {
     String flag = setting.flag();
     if (flag != null && call.isGiven(flag)) {
       List<String> given = call.list(flag);
-      return isList ? given : given.subList(given.size() - 1, given.size());
+      return setting.initial() instanceof List<?>
+          ? given
+          : given.subList(given.size() - 1, given.size());
     }
-    String variable = environment.get(setting.variable());
-    if (variable != null) {
-      return isList ? items(variable) : List.of(variable);
-    }
-    Object value = fromFile(setting);
-    if (value == null) {
-      value = setting.initial();
-    }
-    if (value instanceof List<?> items) {
-      return items.stream().map(String::valueOf).toList();
-    }
-    String text = String.valueOf(value);
-    return isList ? items(text) : List.of(text);
+    return variable(setting.variable()).map(text -> split(setting, text)).orElse(null);
+  }
+
+  private static List<String> split(Setting setting, String text) {
+    return setting.initial() instanceof List<?> ? items(text) : List.of(text);
   }
 
   /** Splits a list that is written as one text, at blanks and commas. */
@@ -371,7 +438,17 @@ public final class Settings {
 
   /** Returns whether the store is in memory, so that all data is lost when the node stops. */
   public boolean isInMemory() {
-    return text(Setting.STORE).equals("memory");
+    return word(Setting.STORE, "badger", "rocksdb", "memory").equals("memory");
+  }
+
+  private String word(Setting setting, String... allowed) {
+    String word = text(setting);
+    if (!List.of(allowed).contains(word)) {
+      throw new CommandException(
+          "invalid argument \"%s\" for %s: must be one of %s"
+              .formatted(word, setting.key(), String.join(", ", allowed)));
+    }
+    return word;
   }
 
   /** Returns whether the effective value comes from {@code config.yaml}. */
@@ -379,28 +456,27 @@ public final class Settings {
     String flag = setting.flag();
     return (flag == null || call.list(flag).isEmpty())
         && environment.get(setting.variable()) == null
+        && !isOnlyKept(setting)
         && fromFile(setting) != null;
   }
 
-  /**
-   * Returns environment variables and keys in {@code config.yaml} that are written like settings,
-   * but have no effect.
-   */
-  public List<String> unknownNames() {
-    return UnknownSettings.find(environment.keySet(), fileValues().keySet());
+  /** Returns the environment variables that are written like settings, but have no effect. */
+  public List<String> unknownVariables() {
+    return UnknownSettings.find(environment.keySet(), Set.of());
   }
 
-  /** Describes the misspelled and the contradictory settings that concern security. */
+  /** Describes the unknown, empty and contradictory settings that may concern security. */
   public List<String> securityMistakes() {
     List<String> mistakes =
         new ArrayList<>(MisspelledSettings.find(environment.keySet(), fileValues().keySet()));
     String secretFile = text(Setting.SECRET_FILE);
     if (!secretFile.equals(Setting.SECRET_FILE.initial())
+        && !secretFile.equals(IMAGE_SECRET_FILE)
         && Files.notExists(call.console().folder().resolve(secretFile))) {
       mistakes.add("the secret file " + secretFile + " does not exist");
     }
     Set<String> important =
-        new HashSet<>(Set.of(BACKUP_PASSPHRASE, Setting.KEYRING_SECRET.variable()));
+        new HashSet<>(Set.of(ADMIN_KEY, BACKUP_PASSPHRASE, Setting.KEYRING_SECRET.variable()));
     SecuritySettings.ALL.forEach(setting -> important.add(setting.variable()));
     DotEnv.mistakes(secretText, important).forEach(it -> mistakes.add(secretFile + " " + it));
     Set<String> repeated = ConfigFile.contradictedKeys(configFile());
@@ -410,42 +486,60 @@ public final class Settings {
         .forEach(key ->
             mistakes.add(
                 "config.yaml has several values for " + key + ", and only the last counts"));
-    mistakes.addAll(emptySwitches());
+    mistakes.addAll(emptyProtections());
     return mistakes;
   }
 
-  /** Describes the switches for security that are off because they are named without a value. */
-  private List<String> emptySwitches() {
+  /** Describes the protections that are off because they are named without a value. */
+  private List<String> emptyProtections() {
     Set<String> emptyKeys = ConfigFile.emptyKeys(configFile());
-    Map<String, String> variables = new HashMap<>(DotEnv.parse(secretText));
-    variables.putAll(call.console().environment());
     List<String> mistakes = new ArrayList<>();
-    for (Setting setting : SecuritySettings.ALL) {
-      if (!setting.initial().equals(false)) {
+    for (Setting setting : SecuritySettings.NEED_A_VALUE) {
+      if (!text(setting).isEmpty() && !inForce(setting).equals(setting.initial())) {
         continue;
       }
-      if (emptyKeys.contains(setting.key()) && !isOn(setting)) {
-        mistakes.add("config.yaml has no value for " + setting.key() + ", which counts as false");
-      } else if ("".equals(variables.get(setting.variable())) && !isOn(setting)) {
-        mistakes.add(setting.variable() + " is empty, which counts as false");
+      // Files that a node has written have "" for a name that is not set.
+      if (emptyKeys.contains(setting.key())
+          && (setting.initial() instanceof Boolean || fromFile(setting) == null)) {
+        mistakes.add("config.yaml has no value for " + setting.key());
+      } else if (isEmpty(setting.variable())) {
+        mistakes.add(setting.variable() + " is empty");
       }
     }
     return mistakes;
   }
 
-  /**
-   * Returns the keys of the protections that a flag or a variable sets, and an existing {@code
-   * config.yaml} does not.
-   */
-  public List<String> unstoredProtections() {
-    return Stream.concat(SecuritySettings.PROTECTIONS.stream(), Stream.of(Setting.TLS))
-        .filter(it ->
-            Files.exists(configFile())
-                && !isFromFile(it)
-                && SecuritySettings.isDefault(fileValues(), it)
-                && !inForce(it).equals(it.initial()))
-        .map(Setting::key)
+  /** Returns the file with the protections of the last start. */
+  public Path protectionsFile() {
+    return root.resolve(LastingProtections.FILE);
+  }
+
+  private LastingProtections protections() {
+    if (protections == null) {
+      protections =
+          new LastingProtections(ConfigFile.read(protectionsFile()), fileValues(), this::given);
+    }
+    return protections;
+  }
+
+  /** Returns the content of {@link #protectionsFile} for the next start; empty = no file. */
+  public String nextProtections() {
+    Map<String, Object> next = protections().next(this::inForce, ConfigFile.read(configFile()));
+    return next.isEmpty() ? "" : ConfigFile.write("", next);
+  }
+
+  /** Returns the flags of the protections that are on only because an earlier start had them. */
+  public List<String> keptFlags() {
+    return LastingProtections.ALL.stream()
+        .filter(this::isOnlyKept)
+        .map(it -> "--" + it.flag())
         .toList();
+  }
+
+  private boolean isOnlyKept(Setting setting) {
+    return LastingProtections.ALL.contains(setting)
+        && protections().valueOf(setting) != null
+        && !text(setting).equals(SecuritySettings.text(fileValues(), setting));
   }
 
   /**

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /**
  * Finds {@code DEFRA_*} environment variables and {@code config.yaml} keys that match no known
- * setting, such as mistyped ones, so that a starting node can warn about them.
+ * setting, such as mistyped ones, so that a starting node can report them.
  */
 final class UnknownSettings {
   private static final String PREFIX = "DEFRA_";
@@ -43,10 +43,12 @@ final class UnknownSettings {
                     name.startsWith(PREFIX)
                         && !name.equals(Settings.IDENTITY)
                         && !name.equals(Settings.TOKEN)
+                        && !name.equals(Settings.PEER_TOKEN)
                         && !name.equals(Settings.CLIENT_CERTIFICATE)
                         && !name.equals(Settings.JOIN))
                 .filter(name -> !name.equals(Settings.FAIL) && !name.equals(Settings.MQTT_PASSWORD))
-                .filter(name -> !name.equals(Settings.BACKUP_PASSPHRASE))
+                .filter(name ->
+                    !name.equals(Settings.BACKUP_PASSPHRASE) && !name.equals(Settings.ADMIN_KEY))
                 .filter(name -> !knownVariables.contains(name)),
             keys.stream()
                 .filter(key -> key.indexOf('.') < 0 || sections.contains(section(key)))

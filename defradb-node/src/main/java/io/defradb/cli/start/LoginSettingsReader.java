@@ -21,7 +21,9 @@ final class LoginSettingsReader {
         settings.tokenLifetimeMax(),
         oidc(settings),
         settings.path(Setting.TLS_CLIENT_CA),
-        NodeConfigs.names(settings, Setting.TRUSTED_PROXIES));
+        NodeConfigs.names(settings, Setting.TRUSTED_PROXIES),
+        settings.isOn(Setting.ALLOW_ANONYMOUS),
+        settings.administratorKey().orElse(null));
   }
 
   private static @Nullable OidcSettings oidc(Settings settings) {

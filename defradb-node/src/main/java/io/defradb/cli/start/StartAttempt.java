@@ -1,5 +1,8 @@
 package io.defradb.cli.start;
 
+import io.defradb.logging.Loggers;
+import io.defradb.file.PrivateFiles;
+import org.jspecify.annotations.Nullable;
 import io.defradb.cli.command.CommandException;
 import io.defradb.cli.config.Settings;
 import io.defradb.cli.config.StoreMarker;
@@ -33,6 +36,9 @@ final class StartAttempt {
 
   private boolean hasWrittenConfig;
 
+  /** The text that this start has replaced; {@code null} = it has changed nothing. */
+  private @Nullable String formerProtections;
+
   StartAttempt(Settings settings, NodeConfig config) {
     this.settings = settings;
     this.config = config;
@@ -48,7 +54,7 @@ final class StartAttempt {
         : FileKeyring.namesIn(keyring.directory());
   }
 
-  /** Checks the start, and writes {@code config.yaml} unless it exists. */
+  /** Checks the start, writes {@code config.yaml} unless it exists, and stores the protections. */
   void begin(boolean allowsNewStore) {
     if (!config.store().isInMemory()
         && !StartChecks.hasStoreOnDisk(config)
@@ -59,17 +65,43 @@ final class StartAttempt {
               + config.store().directory()
               + ". Nothing was changed. Mount its volume, or run `defradb backup restore`. To start empty, add --new-store once");
     }
-    boolean isFirst =
-        !hadStore
-            && !(config.store().isInMemory()
-                && Files.exists(settings.configFile())
-                && !formerKeys.isEmpty());
-    List<String> mistakes = isFirst ? settings.securityMistakes() : List.of();
+    List<String> mistakes = settings.securityMistakes();
     if (!mistakes.isEmpty()) {
       throw new CommandException(
-          "a setting that concerns security has no effect. " + String.join("; ", mistakes));
+          "a setting that concerns security may have no effect: correct or remove it. "
+              + String.join("; ", mistakes));
     }
     hasWrittenConfig = settings.writeConfigFile();
+    if (!config.store().isInMemory()) { // an experiment in memory changes nothing for the store
+      keepProtections();
+    }
+  }
+
+  /** Stores the protections before the node serves a request, because it can be killed then. */
+  private void keepProtections() {
+    Path file = settings.protectionsFile();
+    try {
+      String former = Files.exists(file) ? Files.readString(file) : "";
+      String next = settings.nextProtections();
+      if (!next.equals(former)) {
+        writeProtections(next);
+        formerProtections = former;
+      }
+    } catch (IOException e) { // a node with a full disk still starts
+      Loggers.get("cli")
+          .warn(
+              "Cannot write {}, so the next start needs the same settings: {}",
+              file,
+              FileReason.of(e));
+    }
+  }
+
+  private void writeProtections(String text) throws IOException {
+    if (text.isEmpty()) {
+      Files.deleteIfExists(settings.protectionsFile());
+    } else {
+      PrivateFiles.write(settings.protectionsFile(), text);
+    }
   }
 
   /** Records that the node has a store. */
@@ -92,6 +124,9 @@ final class StartAttempt {
   void failed(RuntimeException failure) {
     ErrorCode code = failure instanceof DefraException known ? known.code() : ErrorCode.INTERNAL;
     try {
+      if (formerProtections != null) {
+        writeProtections(formerProtections);
+      }
       // Another start has come first, or a volume was mounted meanwhile.
       if (!hadStore
           && (code == ErrorCode.STORAGE_LOCKED

@@ -43,6 +43,7 @@ public final class StartCommand {
           Setting.ACME_CA_FILE,
           Setting.ACME_DIRECTORY,
           Setting.ACME_HTTP_ADDRESS,
+          Setting.ALLOW_ANONYMOUS,
           Setting.ALLOW_PUBLIC_DOCUMENTS,
           Setting.ALLOWED_HOSTS,
           Setting.TOKEN_AUDIENCES,
@@ -154,6 +155,11 @@ public final class StartCommand {
         .addKeyValue("Folder", config.rootDirectory())
         .log("Starting DefraDB");
     warnings.forEach(log::warn);
+    if (!settings.keptFlags().isEmpty()) {
+      log.info(
+          "Protections of an earlier start stay on: {}. To end a protection, set its flag to false, or to none if it takes a name",
+          String.join(" ", settings.keptFlags()));
+    }
     endWithoutMemory(call.console().err());
     try (hook;
         DefraNode node = start(config, joinToken, attempt)) {

@@ -19,21 +19,10 @@ final class StartWarnings {
 
   static List<String> of(Settings settings, NodeConfig config, boolean allowsNewStore) {
     var warnings = new ArrayList<String>();
-    settings.unknownNames().forEach(name -> warnings.add("Unknown setting, ignored: " + name));
-    warnings.addAll(settings.securityMistakes());
-    List<String> unstored = settings.unstoredProtections();
-    if (!unstored.isEmpty()) {
-      warnings.add(
-          "These settings are not in config.yaml, so a start without their flags or variables lacks them: "
-              + String.join(", ", unstored));
-    }
+    settings.unknownVariables().forEach(name -> warnings.add("Unknown setting, ignored: " + name));
     if (allowsNewStore && StartChecks.hasStoreOnDisk(config)) {
       warnings.add(
           "Remove --new-store: with it, the node starts empty whenever its volume is missing");
-    }
-    String backend = settings.text(Setting.KEYRING_BACKEND);
-    if (!backend.equals("file") && !backend.equals("system")) {
-      warnings.add("Unknown keyring backend, using files: " + backend);
     }
     if (config.store().isInMemory()) {
       warnings.add("In-memory store: all data is lost when the node stops");

@@ -50,8 +50,9 @@ record Admission(@Nullable Response refusal, Credentials caller, boolean mayChan
           "host name not allowed for browsers: " + request.host() + ": see --allowed-hosts");
     }
     LoginCheck logins = httpApi.logins();
+    boolean needsLogin = logins.isRequiredOf(client.isLocal());
     boolean isPage = !request.isApi() && permission == null;
-    if (isPage && (!logins.isRequired() || request.path().equals(HEALTH_CHECK))) {
+    if (isPage && (!needsLogin || request.path().equals(HEALTH_CHECK))) {
       return new Admission(null, Credentials.ANONYMOUS, false);
     }
     if (!isPage && page == BrowserRequestPolicy.Verdict.FOREIGN_SITE) {
@@ -63,14 +64,17 @@ record Admission(@Nullable Response refusal, Credentials caller, boolean mayChan
       audit.noteKey(logins.keyId(attempt));
       caller = audit.identify(logins.login(attempt));
     } catch (DefraException rejected) {
-      boolean asksAgain = logins.isRequired() && request.hasBasicLogin();
+      boolean asksAgain = needsLogin && request.hasBasicLogin();
       return refused(rejection(rejected, asksAgain ? 401 : 403, audit));
     }
-    if (logins.isRequired() && caller.principal().isAnonymous()) {
+    if (needsLogin && caller.principal().isAnonymous()) {
       return refused(ErrorResponses.loginRequired(logins.nodeDid()));
     }
     if (permission != null) {
       try {
+        if (needsLogin && !client.isLocal()) {
+          logins.requireOfRemote(caller.principal(), permission);
+        }
         httpApi.administration().require(caller.principal(), permission);
       } catch (DefraException refused) {
         audit.noteArguments(request.query(), request.body());
@@ -92,6 +96,7 @@ record Admission(@Nullable Response refusal, Credentials caller, boolean mayChan
         isForeign && request.hasBasicLogin() ? null : request.header("Authorization"),
         request.host(),
         client.address(),
+        client.isLocal(),
         isForeign ? null : client.certificate());
   }
 

@@ -1,5 +1,6 @@
 package io.defradb.http.login;
 
+import java.util.Objects;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.multiformats.Bytes;
@@ -49,9 +50,26 @@ public record ApiKey(
   /** Creates a key. */
   public static Issued issue(
       String name, Set<String> roles, Instant now, @Nullable Instant expires, SecureRandom random) {
-    String id = hex(random, ID_BYTES);
-    String text = PREFIX + id + "_" + hex(random, SECRET_BYTES);
-    return new Issued(new ApiKey(id, name, roles, Bytes.wrap(hash(text)), now, expires), text);
+    String text = newText(random);
+    return new Issued(of(text, name, roles, now, expires), text);
+  }
+
+  /** Returns the text of a new key. */
+  public static String newText(SecureRandom random) {
+    return PREFIX + hex(random, ID_BYTES) + "_" + hex(random, SECRET_BYTES);
+  }
+
+  /** Returns whether a text has the form of {@link #newText}. */
+  public static boolean isWellFormed(String text) {
+    return text.matches(
+        PREFIX + "[0-9a-f]{%s}_[0-9a-f]{%s}".formatted(2 * ID_BYTES, 2 * SECRET_BYTES));
+  }
+
+  /** Returns the key for a well-formed text. */
+  public static ApiKey of(
+      String text, String name, Set<String> roles, Instant now, @Nullable Instant expires) {
+    String id = Objects.requireNonNull(idOf(text));
+    return new ApiKey(id, name, roles, Bytes.wrap(hash(text)), now, expires);
   }
 
   private static String hex(SecureRandom random, int count) {

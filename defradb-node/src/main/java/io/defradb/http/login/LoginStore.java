@@ -1,5 +1,6 @@
 package io.defradb.http.login;
 
+import io.defradb.http.LocalAdministration;
 import io.defradb.db.local.Codec;
 import io.defradb.db.local.LocalState;
 import io.defradb.db.local.LocalTable;
@@ -76,6 +77,12 @@ public record LoginStore(LocalState local, Map<String, Role> fleetRoles, Instant
     return RETIRED.contains(local, principal);
   }
 
+  /** Returns whether an administrator's key was revoked, or its ID has another secret. */
+  public boolean isRevoked(ApiKey key) {
+    ApiKey stored = key(key.id());
+    return stored == null ? RETIRED.contains(local, key.id()) : !stored.hash().equals(key.hash());
+  }
+
   /** Deletes a key. Throws KEY_NOT_FOUND. */
   public ApiKey revoke(String id) {
     ApiKey key = key(id);
@@ -83,6 +90,9 @@ public record LoginStore(LocalState local, Map<String, Role> fleetRoles, Instant
       throw new DefraException(ErrorCode.KEY_NOT_FOUND, "no API key has this ID");
     }
     table(KEY).delete(local, id);
+    if (key.name().equals(LocalAdministration.KEY_NAME)) {
+      RETIRED.put(local, id, true); // the next start would store the key again
+    }
     if (keysOf(key.principal()).stream().noneMatch(it -> it.isValid(clock.instant()))) {
       RETIRED.put(local, key.principal(), true);
     }

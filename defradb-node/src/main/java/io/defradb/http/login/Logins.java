@@ -1,5 +1,8 @@
 package io.defradb.http.login;
 
+import io.defradb.error.ErrorCode;
+import io.defradb.error.DefraException;
+import io.defradb.http.LocalAdministration;
 import io.defradb.acp.CollectionRights;
 import io.defradb.acp.NodeAccess;
 import io.defradb.acp.NodeAccess.Permission;
@@ -87,9 +90,38 @@ public final class Logins implements LoginCheck {
     return proxies.contains(address);
   }
 
-  @Override
+  /** Returns whether every caller needs a login. */
   public boolean isRequired() {
     return settings.isRequired();
+  }
+
+  @Override
+  public boolean isRequiredOf(boolean isLocal) {
+    return settings.isRequiredOf(isLocal);
+  }
+
+  @Override
+  public void requireOfRemote(Principal principal, Permission permission) {
+    try (Transaction transaction = database.begin(true)) {
+      NodeAccess node = transaction.nodeAccess();
+      node.requireEvenIfDisabled(principal, permission, NodeAccess.Scope.NODE);
+      boolean isHarmless =
+          switch (permission) {
+            case METRICS_READ -> true;
+            case FEED_CONSUME -> principal.rights().mayRead(CollectionRights.EVERY);
+            case FEED_INGEST -> principal.rights().mayWrite(CollectionRights.EVERY);
+            default -> false;
+          };
+      if (node.status() == NodeAccess.Status.NOT_CONFIGURED
+          && !isHarmless
+          && !isAdministrator(node, principal, false)) {
+        throw new DefraException(
+            ErrorCode.FORBIDDEN,
+            "not authorized to perform operation: from another machine, it needs the administrator's key",
+            "Permission",
+            permission.word());
+      }
+    }
   }
 
   @Override
@@ -108,12 +140,16 @@ public final class Logins implements LoginCheck {
     if (authorization != null && !authorization.isEmpty()) {
       String token = token(authorization);
       Supplier<Login> check = () -> verify(token, attempt.host());
-      return admit(isLimited(token) ? failures.check(attempt.address(), check) : check.get());
+      return admit(
+          isLimited(token, attempt.isLocal())
+              ? failures.check(attempt.address(), check)
+              : check.get(),
+          attempt.isLocal());
     }
     X509Certificate certificate = attempt.certificate();
     return certificate == null
         ? Credentials.ANONYMOUS
-        : admit(CertificateLogin.of(certificate, clock.instant()));
+        : admit(CertificateLogin.of(certificate, clock.instant()), attempt.isLocal());
   }
 
   @Override
@@ -126,8 +162,8 @@ public final class Logins implements LoginCheck {
   /**
    * A node that is open to all and has only identities rejects their tokens as the Go node does.
    */
-  private boolean isLimited(String token) {
-    return settings.isRequired() || oidc != null || ApiKey.idOf(token) != null;
+  private boolean isLimited(String token, boolean isLocal) {
+    return isRequiredOf(isLocal) || oidc != null || ApiKey.idOf(token) != null;
   }
 
   /** Returns the token of a header: with or without the word Bearer, or the password of Basic. */
@@ -184,8 +220,8 @@ public final class Logins implements LoginCheck {
     }
   }
 
-  private Credentials admit(Login login) {
-    CollectionRights rights = rights(login);
+  private Credentials admit(Login login, boolean isLocal) {
+    CollectionRights rights = rights(login, isLocal);
     if (rights == null) {
       throw LoginException.withoutRole(login.principal().did());
     }
@@ -193,21 +229,22 @@ public final class Logins implements LoginCheck {
         login.principal().with(rights),
         login.validFor(),
         login.kind(),
-        () -> rights.equals(rights(login)),
+        () -> rights.equals(rights(login, isLocal)),
         new Retained(
             this,
             new Login(login.principal(), login.kind(), login.roles(), null, login.keyId()),
+            isLocal,
             rights));
   }
 
   /**
    * Tests whether a login has lost none of some rights. It is equal for all requests of that login.
    */
-  private record Retained(Logins logins, Login login, CollectionRights rights)
+  private record Retained(Logins logins, Login login, boolean isLocal, CollectionRights rights)
       implements BooleanSupplier {
     @Override
     public boolean getAsBoolean() {
-      CollectionRights now = logins.rights(login);
+      CollectionRights now = logins.rights(login, isLocal);
       return now != null && rights.isWithin(now);
     }
   }
@@ -216,9 +253,9 @@ public final class Logins implements LoginCheck {
    * Returns the present rights of a login, or {@code null} if it may not use the node. Anybody can
    * create an identity, so a login alone gives no rights.
    */
-  private @Nullable CollectionRights rights(Login login) {
+  private @Nullable CollectionRights rights(Login login, boolean isLocal) {
     String keyId = login.keyId();
-    if (!settings.isRequired() && keyId == null) {
+    if (!isRequiredOf(isLocal) && keyId == null) {
       return CollectionRights.ALL;
     }
     try (Transaction transaction = database.begin(true)) {
@@ -228,7 +265,7 @@ public final class Logins implements LoginCheck {
         return null;
       }
       NodeAccess node = transaction.nodeAccess();
-      if (!settings.isRequired() || isAdministrator(node, login.principal())) {
+      if (!isRequiredOf(isLocal) || isAdministrator(node, login.principal(), isLocal)) {
         return CollectionRights.ALL;
       }
       List<Role> roles =
@@ -244,8 +281,9 @@ public final class Logins implements LoginCheck {
   }
 
   /** Disabling node access control for a while must not admit everybody who can sign a token. */
-  private static boolean isAdministrator(NodeAccess node, Principal principal) {
-    return node.status() == NodeAccess.Status.NOT_CONFIGURED
+  private static boolean isAdministrator(NodeAccess node, Principal principal, boolean isLocal) {
+    return (node.status() == NodeAccess.Status.NOT_CONFIGURED
+            && (isLocal || principal.did().equals(LocalAdministration.KEY_PRINCIPAL)))
         || node.isAllowed(principal, Permission.NAC_RE_ENABLE);
   }
 

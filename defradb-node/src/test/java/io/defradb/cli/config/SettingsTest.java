@@ -430,13 +430,13 @@ class SettingsTest {
     PrivateFiles.write(settings().configFile(), text);
 
     assertThat(settings().securityMistakes())
-        .containsExactly("config.yaml has no value for api.require-auth, which counts as false");
+        .containsExactly("config.yaml has no value for api.require-auth");
   }
 
   @Test
   void givenAnEmptyVariableOfASwitchForSecurity_thenItIsAMistakeUnlessTheSwitchIsOn()
       throws Exception {
-    String mistake = "DEFRA_API_REQUIRE_AUTH is empty, which counts as false";
+    String mistake = "DEFRA_API_REQUIRE_AUTH is empty";
     Files.writeString(folder.resolve(".env"), "DEFRA_API_REQUIRE_AUTH=\n");
     assertThat(settings().securityMistakes()).containsExactly(mistake);
 

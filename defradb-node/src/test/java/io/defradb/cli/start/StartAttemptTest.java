@@ -72,9 +72,12 @@ class StartAttemptTest {
       node.addItems(1, 3);
     }
     configure("api: {require-auht: true}");
+    assertThat(start("")).contains("did you mean api.require-auth?");
+    configure("");
 
     assertThat(start(" --node-acp-enable true -i " + ClosedNode.OWNER.key())).contains("in use");
 
+    assertThat(folder.resolve("node/protections.yaml")).doesNotExist();
     try (DefraNode node = DefraNode.start(TestNodes.onDisk(folder.resolve("node")))) {
       assertThat(BackedUpNode.ask(node, "{_count(Item:{})}")).contains(":3}");
       assertThat(TestNodes.sendRequest(node, "GET", "/api/v0/acp/node/status", "").body())
@@ -101,7 +104,7 @@ class StartAttemptTest {
         "acp: {node: {enabled: true}}",
         "api: {require-auth: true}\napi: {require-auth: false}"
       })
-  void givenASecuritySettingWithoutEffect_thenTheFirstStartStops(String yaml) throws IOException {
+  void givenASecuritySettingWithoutEffect_thenTheStartStops(String yaml) throws IOException {
     configure(yaml);
 
     assertThat(start("")).contains("concerns security");
@@ -112,6 +115,7 @@ class StartAttemptTest {
     "DEFRA_REQUIRE_AUTH, DEFRA_API_REQUIRE_AUTH?",
     "DEFRADB_API_TLS, DEFRA_API_TLS?",
     "DEFRA_API_AUDIT_LOG, DEFRA_API_AUDIT_FILE?",
+    "DEFRA_AUTH_REQUIRED, is not a setting",
     "DEFRA_AUTH_SERVICE_HOST, in use",
     "DEFRA_LOG_LEVL, in use"
   })

@@ -56,7 +56,7 @@ class FleetApiTest {
       for (String route : List.of("invite", "key/export")) {
         assertThat(post(hub, route, "Accept", "*/*").statusCode()).isEqualTo(200);
         assertThat(post(hub, route, "X-Forwarded-For", "192.0.2.1").body())
-            .contains("only programs on the hub's machine");
+            .contains("authentication required");
         assertThat(post(hub, route, "Origin", hub.toString()).body())
             .contains("only programs on the hub's machine");
       }

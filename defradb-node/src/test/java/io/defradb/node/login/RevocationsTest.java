@@ -190,7 +190,7 @@ class RevocationsTest {
     node.cli.run("client acp node relationship add -r admin -a " + BOB).ok();
     assertThat(node.cli.with("DEFRA_TOKEN", bob).run(command).error()).contains("only the owner");
 
-    node.cli.with("DEFRA_IDENTITY", "").run(command).ok();
+    BackedUpNode.cli(node.root.getParent(), node.node).run(command).ok();
 
     assertThat(node.audit()).last().asString().contains(next.did(), ClosedNode.OWNER.did());
     assertThat(node.send(node.owner, "GET", "/roles", "").statusCode()).isEqualTo(403);

@@ -365,7 +365,7 @@ class ErasureFilesTest {
                     .build(),
                 HttpResponse.BodyHandlers.ofString());
 
-    assertThat(response.statusCode()).isEqualTo(403);
+    assertThat(response.statusCode()).isEqualTo(401);
     assertThat(TestNodes.graphql(node, "{Customer{name}}")).contains("Ann");
   }
 }

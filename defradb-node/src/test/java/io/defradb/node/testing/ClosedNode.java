@@ -57,7 +57,8 @@ resources:
     NodeConfig.Api api =
         open.api()
             .with(
-                new LoginSettings(true, Duration.ZERO, null, null, List.of(trustedProxies)),
+                new LoginSettings(
+                    true, Duration.ZERO, null, null, List.of(trustedProxies), false, null),
                 new AuditSettings(root.resolve("audit.jsonl"), AuditSettings.Level.ADMIN));
     this.root = root;
     this.node =

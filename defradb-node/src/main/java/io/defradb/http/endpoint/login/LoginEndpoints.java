@@ -61,7 +61,7 @@ public final class LoginEndpoints {
           "the owner must be the DID of an identity, which `defradb identity new` prints");
     }
     NodeAccess node = holdings.transaction().nodeAccess();
-    String former = Objects.requireNonNull(node.owner());
+    String former = Objects.requireNonNullElse(node.owner(), "");
     node.replaceOwner(call.principal(), owner);
     holdings.endOnNode(former);
     JsonWriter json = new JsonWriter().beginObject();

@@ -1,5 +1,6 @@
 package io.defradb.http.endpoint.login;
 
+import io.defradb.http.LocalAdministration;
 import io.defradb.acp.NodeAccess;
 import io.defradb.acp.NodeAccess.Permission;
 import io.defradb.db.Transaction;
@@ -46,17 +47,25 @@ record LoginRoute(Operation operation, Logins logins, Handler handler) implement
     return call.transactSeparately(
         isReadOnly,
         transaction -> {
-          if (!isReadOnly && transaction.nodeAccess().status() != NodeAccess.Status.ENABLED) {
-            // Everybody is an administrator now, and could keep rights for later.
-            throw new DefraException(
-                ErrorCode.UNSUPPORTED,
-                "API keys and roles need node access control: start the node with --node-acp-enable true --identity FILE, or re-enable it");
-          }
           if (!isReadOnly) {
+            requireAdministrator(call, transaction.nodeAccess().status());
             call.syncAtCommit(transaction);
           }
           return Response.json(handler.handle(call, logins.store(transaction), transaction));
         });
+  }
+
+  /** Rejects a caller that administers only because everybody does, and could keep rights. */
+  private static void requireAdministrator(HttpCall call, NodeAccess.Status status) {
+    if (status == NodeAccess.Status.DISABLED) {
+      throw new DefraException(
+          ErrorCode.UNSUPPORTED, "API keys and roles need node access control: re-enable it");
+    }
+    if (!LocalAdministration.isAllowed(call, Permission.LOGIN_MANAGE)) {
+      throw new DefraException(
+          ErrorCode.FORBIDDEN,
+          "only programs on the node's machine and the administrator's key may change API keys and roles");
+    }
   }
 
   static String checkedName(String name) {
@@ -78,7 +87,10 @@ record LoginRoute(Operation operation, Logins logins, Handler handler) implement
   static JsonWriter end(JsonWriter json, Logins logins, List<String> warnings) {
     List<String> all = new ArrayList<>(warnings);
     if (!logins.isRequired()) {
-      all.add("roles restrict callers only on a node with --require-auth");
+      all.add(
+          logins.isRequiredOf(false)
+              ? "roles restrict callers on the node's machine only with --require-auth"
+              : "roles restrict nobody on a node with --allow-anonymous");
     }
     return (all.isEmpty() ? json : json.name("warning").string(String.join("; ", all))).endObject();
   }

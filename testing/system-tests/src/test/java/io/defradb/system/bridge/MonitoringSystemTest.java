@@ -46,6 +46,7 @@ import org.yaml.snakeyaml.constructor.SafeConstructor;
  */
 @Tag("long")
 class MonitoringSystemTest {
+  private static final String KEY = "defra_" + "1".repeat(16) + "_" + "2".repeat(64);
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final Pattern NAME = Pattern.compile("[a-zA-Z_:][a-zA-Z0-9_:]*");
   private static final Set<String> PROMQL =
@@ -195,6 +196,10 @@ class MonitoringSystemTest {
     script.environment().put("HUB", hub.url());
     script.environment().put("FLEET", fleet.toString());
     script.environment().put("INVITATIONS", folder.toString());
+    script
+        .environment()
+        .put("HUB_KEY", Files.writeString(folder.resolve("hub.key"), KEY).toString());
+    script.environment().put("SHARED_KEY", folder.resolve("shared.key").toString());
     Process running = script.start();
     assertThat(running.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
     assertThat(running.exitValue()).as(Files.readString(folder.resolve("join.log"))).isZero();
@@ -205,9 +210,10 @@ class MonitoringSystemTest {
       Path home, ConnectApi connect, ExtraNode edge, ExtraNode hub, Topic topic, String prefix) {
     connect.put(
         home.resolve("config/docker/airports-sink.json"),
-        Map.of("defradb.url", edge.url(), "topics", topic.name()));
+        Map.of("defradb.url", edge.url(), "defradb.api.key", KEY, "topics", topic.name()));
     Map<String, String> source = new TreeMap<>();
     source.put("defradb.url", hub.url());
+    source.put("defradb.api.key", ""); // the hub is on this machine, and has created no key
     source.put("topic.prefix", prefix);
     source.put("exactly.once.support", "requested"); // a standalone worker has no transactions
     connect.put(home.resolve("config/docker/airports-source.json"), source);

@@ -294,6 +294,49 @@ class ComposeFileTest {
         .startsWith("INSIDE://" + variables.get("CONNECT_BOOTSTRAP_SERVERS") + ",");
   }
 
+  @Test
+  void givenTheHubsKey_whenTheFleetBegins_thenMembersConnectorsAndPrometheusGetIt(
+      @TempDir Path folder) throws Exception {
+    Path defradb = Files.writeString(folder.resolve("defradb"), "#!/bin/sh\necho new-token\n");
+    assertThat(defradb.toFile().setExecutable(true)).isTrue();
+    Files.writeString(folder.resolve("hub.key"), "the-key\n");
+    Files.writeString(folder.resolve("a"), "DEFRA_JOIN=old-token\n");
+    var script =
+        new ProcessBuilder(
+                "sh", HOME.resolve("config/docker/begin.sh").toString(), "hub:a", "device:b")
+            .directory(folder.toFile());
+    script.environment().merge("PATH", folder + ":", (path, fake) -> fake + path);
+    script
+        .environment()
+        .putAll(
+            Map.of(
+                "HUB",
+                "h",
+                "FLEET",
+                "f",
+                "INVITATIONS",
+                ".",
+                "HUB_KEY",
+                "hub.key",
+                "SHARED_KEY",
+                "shared"));
+
+    assertThat(script.start().waitFor()).isZero();
+
+    assertThat(folder.resolve("a")).hasContent("DEFRA_JOIN=old-token\nDEFRA_ADMIN_KEY=the-key\n");
+    assertThat(folder.resolve("b")).hasContent("DEFRA_JOIN=new-token\nDEFRA_ADMIN_KEY=the-key\n");
+    assertThat(folder.resolve("shared")).content().isEqualTo("the-key");
+    JsonNode services = JSON.valueToTree(compose().get("services"));
+    for (String reader : List.of("connect", "prometheus")) {
+      assertThat(services.get(reader).get("volumes"))
+          .map(JsonNode::asText)
+          .contains("login:/login:ro");
+    }
+    assertThat(HOME.resolve("config/monitoring/prometheus.yml"))
+        .content()
+        .contains(services.at("/fleet/environment/SHARED_KEY").asText());
+  }
+
   /** A script replaces the worker's command and rejects the second connector once. */
   @Test
   void aConnectorThatABusyWorkerRefusesIsSentAgain(@TempDir Path folder) throws Exception {
