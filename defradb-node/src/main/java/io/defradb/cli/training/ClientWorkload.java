@@ -24,7 +24,12 @@ final class ClientWorkload {
           SIGNED_QUERY,
           List.of("schema", "add", "type Note { text: String }"),
           List.of("collection", "create", "--name", "Note", "{\"text\": \"first\"}"),
-          List.of("collection", "update", "--name=Note", "--filter={}", "--updater={}"),
+          List.of(
+              "collection",
+              "update",
+              "--name=Note",
+              "--filter={_docID: {_ne: null}}",
+              "--updater={}"),
           List.of("collection", "docIDs", "--name", "Note"),
           List.of("index", "list"),
           List.of("p2p", "info"),

@@ -29,6 +29,7 @@ public record ViewStamps(
   private static final byte REQUIRED = 1;
   private static final byte REFRESHED = 2;
   private static final byte BANNED = 3;
+  private static final byte FILLED = 4;
 
   /** Withdraws the rows of the views that may read a collection. */
   public void invalidate(CollectionVersion collection) {
@@ -120,6 +121,16 @@ public record ViewStamps(
     return Arrays.equals(rights.get(key(REQUIRED, view)), snapshot.get(key(REFRESHED, view)));
   }
 
+  /** Returns whether a refresh has noted that it has stored the rows of a view, if only none. */
+  public boolean isFilled(CollectionVersion view) {
+    return Arrays.equals(snapshot.get(key(FILLED, view)), shortId(view));
+  }
+
+  /** Returns the number that tells a view from a dropped one with the same ID. */
+  private byte[] shortId(CollectionVersion view) {
+    return ByteBuffer.allocate(Integer.BYTES).putInt(catalog.shortId(view.collectionId())).array();
+  }
+
   /** Notes that this transaction computes the rows of a view. */
   public void noteRefresh(CollectionVersion view, Transaction transaction) {
     for (CollectionVersion collection : catalog.active()) {
@@ -132,6 +143,7 @@ public record ViewStamps(
                 collection, docId -> noteBans(transaction, collection, docId, views, bans));
       }
     }
+    snapshot.put(key(FILLED, view), shortId(view));
     byte[] stamp = rights.get(key(REQUIRED, view));
     if (stamp != null) {
       snapshot.put(key(REFRESHED, view), stamp);

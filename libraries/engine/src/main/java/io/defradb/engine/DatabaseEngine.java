@@ -1,5 +1,6 @@
 package io.defradb.engine;
 
+import io.defradb.db.verify.IndexUpgrade;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.ExternalAccess;
 import io.defradb.db.Transaction;
@@ -83,6 +84,7 @@ public final class DatabaseEngine implements AutoCloseable {
                 .withSyncing(syncing),
             events);
     AccessBinding.bind(database, external);
+    failures.guard("Upgrading indexes", new IndexUpgrade(database, clock)::run).run();
     if (external != null) {
       external.start(database, database::lastSeq, failures);
       database.useExternalAccess(external);

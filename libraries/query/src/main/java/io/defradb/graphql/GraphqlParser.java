@@ -118,7 +118,7 @@ public final class GraphqlParser {
       }
     }
     Document.Operation operation = OperationChoice.choose(document, key.operationName());
-    Map<String, InputValue> values = VariableValues.coerce(system, operation, variables);
+    Map<String, InputValue> values = VariableValues.coerce(system, document, operation, variables);
     if (Introspection.isAsked(document, operation, values, limits.fieldsMax())) {
       return new ParsedRequest.IntrospectionResult(
           Introspection.answer(system, document, operation, values, limits.fieldsMax()));
@@ -156,7 +156,8 @@ public final class GraphqlParser {
       if (!faults.isEmpty()) {
         throw new DefraException(ErrorCode.INVALID_ARGUMENT, String.join("\n", faults));
       }
-      return RequestParser.filter(system, collection, RequestParser.coerce(system, type, literal));
+      return RequestParser.changeFilter(
+          system, collection, RequestParser.coerce(system, type, literal));
     }
     requireKnown(system, type, filter);
     InputValue inputValue = VariableValues.filter(system, type, filter);

@@ -145,25 +145,22 @@ public final class RequestRunner {
 
   /**
    * Writes the {@code data} of a subscription event for one commit. It is a list with the document
-   * as of {@code cid}, or an empty list if the document does not match the filter or the commit
-   * belongs to a collection. Only the filter and the DocIDs of {@code select} apply.
-   *
-   * @param docId the document, or null for a commit of a collection
+   * as of {@code cid}, or an empty list if the document does not match the filter . Only the
+   * filter, the limit and the DocIDs of {@code select} apply.
    */
   public void runEvent(
       Select select,
-      @Nullable DocId docId,
+      DocId docId,
       Cid cid,
       Transaction transaction,
       Principal principal,
       JsonWriter out) {
     List<String> docIds =
-        docId == null || (select.docIds() != null && !select.docIds().contains(docId.text()))
+        select.docIds() != null && !select.docIds().contains(docId.text())
             ? List.of()
             : List.of(docId.text());
     boolean isLatest =
-        docId == null
-            || docIds.isEmpty()
+        docIds.isEmpty()
             || transaction
                 .commits()
                 .heads(docId)
@@ -180,7 +177,7 @@ public final class RequestRunner {
             select.filter(),
             null,
             null,
-            Page.WHOLE,
+            new Page(select.page().limit(), null),
             false,
             select.selections());
     var request = new Request(Request.Operation.SUBSCRIPTION, List.of(ofDocument), null);
@@ -204,7 +201,7 @@ public final class RequestRunner {
             select.filter(),
             null,
             null,
-            Page.WHOLE,
+            new Page(select.page().limit(), null),
             true,
             select.selections());
     var request = new Request(Request.Operation.SUBSCRIPTION, List.of(ofDocument), null);

@@ -19,7 +19,7 @@ public record Aggregate(String responseName, String function, List<Target> targe
    * @param host name of the list: relation, {@code _group} or array field; a collection at the top
    *     level
    * @param field name of the aggregated number in each element; null for {@code _count} and arrays
-   * @param elementFilter condition on the elements of an array field
+   * @param elementFilter condition on the elements of an array field; null for none
    * @param writtenOrder the order; null if not given, see {@link Select}
    */
   public record Target(

@@ -85,11 +85,8 @@ class RequestTest {
   }
 
   @Test
-  void givenNullArguments_whenParsed_thenTheyAreAsIfAbsent() {
-    assertThat(
-            field(
-                "{U(docID: null, cid: null, filter: null, order: null, groupBy: null,"
-                    + " limit: null){name}}"))
+  void givenNullForOptionalArguments_whenParsed_thenTheyAreAsIfAbsent() {
+    assertThat(field("{U(filter: null, order: null, groupBy: null," + " limit: null){name}}"))
         .isEqualTo(field("{U{name}}"));
   }
 
@@ -119,16 +116,9 @@ class RequestTest {
   }
 
   @Test
-  void givenLogicalOperators_whenParsed_thenNullsAndEmptiesAreTheReferences() {
-    var everything = new Filter.And(List.of());
-    assertThat(filter("{}")).isEqualTo(everything);
-    assertThat(filter("{_and: []}")).isEqualTo(object(everything));
-    assertThat(filter("{_and: null}")).isEqualTo(everything);
-    assertThat(filter("{_or: null}")).isEqualTo(everything);
+  void givenLogicalOperators_whenParsed_thenTheyKeepTheirWrittenForm() {
+    assertThat(filter("{}")).isEqualTo(new Filter.And(List.of()));
     assertThat(filter("{_or: []}")).isEqualTo(new Filter.Or(List.of()));
-    assertThat(filter("{_not: null}")).isEqualTo(everything);
-    assertThat(filter("{_not: {}}")).isEqualTo(new Filter.Not(everything));
-    assertThat(filter("{_alias: null}")).isEqualTo(new Filter.Or(List.of()));
     assertThat(filter("{_and: {age: {_eq: 3}}}"))
         .isEqualTo(object(new Filter.And(List.of(on("age", "_eq", whole(3))))));
   }

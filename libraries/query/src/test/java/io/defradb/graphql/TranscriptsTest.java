@@ -95,7 +95,7 @@ class TranscriptsTest {
     String expected = response.path("json").path("errors").path(0).path("message").asText(null);
     String actual =
         parsed instanceof ParsedRequest.Invalid invalid ? invalid.messages().get(0) : null;
-    if (isDifferent(expected, actual)) {
+    if (isDifferent(expected, actual) && !CorrectedRecordings.contains(test)) {
       differences.add(
           test.get("test").asText()
               + ": "

@@ -108,12 +108,8 @@ class CorrectedResultsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"n", "n _count(l:{})", "n b{m}", "n b_id"})
-  void givenEmptyConditions_whenAnythingIsSelectedBesideThem_thenTheyKeepTheirMeaning(
-      String selected) {
+  void givenNoAlternatives_whenAnythingIsSelectedBesideThem_thenNothingMatches(String selected) {
     assertThat(data("{A(filter:{_or:[]}){" + selected + "}}")).isEqualTo("{A:[]}");
-    assertThat(data("{A(filter:{_not:{}}){" + selected + "}}")).isEqualTo("{A:[]}");
-    assertThat(data("{A(filter:{_or:[{n:{_eq:3}},{}]}){" + selected + "}}"))
-        .contains("n:1", "n:2", "n:3", "n:4");
   }
 
   @Test

@@ -176,7 +176,7 @@ class DecimalOracleTest {
     BigDecimal sum = values.stream().reduce(BigDecimal.ZERO, BigDecimal::add);
     assertThat(data.get("_sum").textValue()).isEqualTo(sum.toPlainString());
     if (values.isEmpty()) {
-      assertThat(data.get("_avg").textValue()).isEqualTo("0");
+      assertThat(data.get("_avg").isNull()).isTrue();
       assertThat(data.get("_min").isNull() && data.get("_max").isNull()).isTrue();
       return;
     }

@@ -1,5 +1,6 @@
 package io.defradb.query;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.type.TypeReference;
@@ -36,13 +37,27 @@ class DqlResponsesTest {
   /** Functions with defects in the reference. */
   private static final Set<String> DEFECTS = Set.of("min", "max");
 
-  /** The right responses to patterns with which the reference finds nothing. */
+  /** The right responses where the reference finds nothing, or too much. */
   private static final Map<String, String> CORRECTED =
       Map.of(
+          "limit 0",
+          "{'U':[]}",
           "filter like multi",
           "{'U':[{'name':'Ann'}]}",
           "filter like percent",
           "{'U':[{'name':'Ann'},{'name':'Cid'},{'name':'Dee'},{'name':'Eve'},{'name':'bob'}]}");
+
+  /** Requests with a null or empty condition, which the reference runs. */
+  private static final Set<String> REJECTED =
+      Set.of(
+          "filter gt null",
+          "filter ge null",
+          "filter lt null",
+          "filter le null",
+          "filter empty op",
+          "filter empty and",
+          "filter empty not",
+          "docID null");
 
   private static final String DEFECT_OF_PATHS = "field or alias not found";
 
@@ -86,8 +101,15 @@ class DqlResponsesTest {
             && !isAboutCommits(request);
     if (CORRECTED.containsKey(name)) {
       assertThat(answer.path("data").toString().replace('"', '\'')).isEqualTo(CORRECTED.get(name));
+    } else if (REJECTED.contains(name)) {
+      assertThat(answer.at("/errors/0/message").asText()).containsPattern("leave .* out");
     } else if (isComparable) {
-      assertThat(answer).isEqualTo(InMemoryNode.canonical(recorded.get("response")));
+      JsonNode expected = InMemoryNode.canonical(recorded.get("response"));
+      // No recorded values have the average 0, which the reference returns for no values.
+      expected.findParents("_avg").stream()
+          .filter(it -> it.get("_avg").asText().equals("0"))
+          .forEach(it -> ((ObjectNode) it).putNull("_avg"));
+      assertThat(answer).isEqualTo(expected);
     }
     assertThat(node.openCursors()).isZero();
   }

@@ -142,7 +142,7 @@ class IndexOrderModelTest {
           order.add("{%s: %s}".formatted(field, any(List.of("ASC", "DESC"))));
         }
       }
-      String filter = "filter: {_and: " + conditions + "}";
+      String filter = conditions.isEmpty() ? "filter: {}" : "filter: {_and: " + conditions + "}";
       String selection =
           switch (random.nextInt(8)) {
             case 0 -> "_sum(Reading: {field: x, %1$s}) _count(Reading: {%1$s})".formatted(filter);
@@ -155,7 +155,7 @@ class IndexOrderModelTest {
                     .formatted(
                         filter,
                         order,
-                        any(List.of(0, 1, 5, 40)),
+                        any(List.of("null", "null", "0", "1", "1", "5", "5", "40")),
                         any(List.of(0, 0, 3, 70)),
                         random.nextInt(10) == 0);
           };
@@ -165,8 +165,10 @@ class IndexOrderModelTest {
 
   private String condition(String field) {
     List<String> operators = List.of("_eq", "_eq", "_ne", "_gt", "_ge", "_lt", "_le");
-    String operator = any(field.equals("ok") ? operators.subList(0, 3) : operators);
-    String condition = "{%s: {%s: %s}}".formatted(field, operator, value(field));
+    String operand = value(field);
+    String operator =
+        any(field.equals("ok") || operand.equals("null") ? operators.subList(0, 3) : operators);
+    String condition = "{%s: {%s: %s}}".formatted(field, operator, operand);
     return random.nextInt(10) == 0 ? "{_not: " + condition + "}" : condition;
   }
 

@@ -239,7 +239,11 @@ class KeysAndLinksModelTest {
             .replaceFirst("%s", any("ASC", "DESC"))
             .replace("%s", any("ASC", "DESC"));
     return "filter: %s order: [%s] limit: %s offset: %s"
-        .formatted(any("{}", filter(1), filter(2)), order, any(0, 1, 7), any(0, 0, 2));
+        .formatted(
+            any("{}", filter(1), filter(2)),
+            order,
+            any("null", "null", "0", "1", "1", "7", "7"),
+            any(0, 0, 2));
   }
 
   private String filter(int depth) {
@@ -260,7 +264,10 @@ class KeysAndLinksModelTest {
 
   private String comparison(String field) {
     String operator = any("_eq", "_eq", "_in", "_in", "_gt", "_le", "_ne");
-    boolean allowsNull = !operator.equals("_in") || !Set.of("_docID", "lot_id").contains(field);
+    boolean allowsNull =
+        operator.equals("_in")
+            ? !Set.of("_docID", "lot_id").contains(field)
+            : Set.of("_eq", "_ne").contains(operator);
     Supplier<String> operand = () -> allowsNull && random.nextInt(25) == 0 ? "null" : value(field);
     return "{%s: {%s: %s}}"
         .formatted(

@@ -1,5 +1,6 @@
 package io.defradb.query;
 
+import io.defradb.graphql.CorrectedRecordings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -69,7 +70,8 @@ class QueryTranscriptsTest {
     assumeTrue(Files.exists(file), "no transcripts at " + file);
     for (String line : Files.readAllLines(file)) {
       JsonNode transcript = JSON.readTree(line);
-      if (!DIFFERENT.contains(transcript.get("test").asText())) {
+      if (!DIFFERENT.contains(transcript.get("test").asText())
+          && !CorrectedRecordings.contains(transcript)) {
         replay(transcript);
       }
     }

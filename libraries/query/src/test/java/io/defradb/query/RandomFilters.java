@@ -90,7 +90,7 @@ final class RandomFilters {
     boolean isAnd = kind == 1;
     var filters = new ArrayList<Object>();
     var sql = new StringBuilder(isAnd ? "TRUE" : "FALSE");
-    for (int parts = random.nextInt(4); parts > 0; parts--) {
+    for (int parts = 1 + random.nextInt(3); parts > 0; parts--) {
       Both part = combined(depth - 1, leaves);
       filters.add(part.filter());
       sql.append(isAnd ? " AND (" : " OR (").append(part.sql()).append(')');

@@ -193,7 +193,7 @@ class RequestRunnerTest {
   }
 
   @Test
-  void givenNothingSet_whenAggregated_thenSumsAreZeroAndExtremesNull() {
+  void givenNothingSet_whenAggregated_thenSumsAreZeroAndAveragesAndExtremesNull() {
     var olderThan99 = where("age", "_gt", number(99));
     assertThat(
             run(
@@ -202,7 +202,7 @@ class RequestRunnerTest {
                 new TopAggregate(aggregate("m", "_min", "User", "age", olderThan99)),
                 new TopAggregate(aggregate("n", "_min", "User", "age", null)),
                 new TopAggregate(aggregate("s", "_sum", "User", "age", null))))
-        .isEqualTo("{\"a\":0,\"c\":4,\"m\":null,\"n\":25,\"s\":85}");
+        .isEqualTo("{\"a\":null,\"c\":4,\"m\":null,\"n\":25,\"s\":85}");
   }
 
   @Test

@@ -220,7 +220,7 @@ class AvroFeaturesTest {
     avro.read(format, topic, 1);
 
     mutate(client, "update_" + type + "(input: {note: \"hidden\"})");
-    mutate(client, "delete_" + type + "(filter: {})");
+    mutate(client, "delete_" + type);
     mutate(client, "create_" + type + "(input: {no: 2})");
 
     String row = "{holder:" + HASH + ",no:1,note:%s,pin:***}";

@@ -44,7 +44,7 @@ public final class CollectionFilters {
   public static String narrow(String filters, String collection, JsonNode condition) {
     ObjectNode narrowed = JSON.createObjectNode();
     var both = narrowed.putObject(collection).putArray("_and").add(condition);
-    of(filters, collection).ifPresent(both::add);
+    of(filters, collection).filter(it -> !it.isEmpty()).ifPresent(both::add);
     return narrowed.toString();
   }
 }

@@ -22,6 +22,11 @@ public record IncrementalPosition(String lastDocId, List<JsonNode> conditions) {
 
   private static final String ANY = "_or";
 
+  public IncrementalPosition {
+    // An empty filter selects all documents, and the node rejects it as an alternative.
+    conditions = conditions.stream().anyMatch(JsonNode::isEmpty) ? List.of() : conditions;
+  }
+
   /** Parses the text of an offset. Throws IllegalArgumentException. */
   public static IncrementalPosition parse(String text) {
     int space = text.indexOf(' ');

@@ -31,7 +31,6 @@ final class SubscriptionEvents {
   private final BiConsumer<Transaction, Runnable> queries;
   private final boolean hasDeletions;
   private final int emptyLength;
-  private boolean isLastShown;
 
   /**
    * Creates the events of a selection.
@@ -62,23 +61,16 @@ final class SubscriptionEvents {
     return select.collection();
   }
 
-  /**
-   * Returns whether the next entry of the log has an event. A branchable collection has a commit of
-   * its own after each commit of a document, whose event is empty.
-   */
+  /** Returns whether an entry of the log has an event. */
   boolean isReported(LogEntry entry, String collectionId, Transaction transaction) {
     if (entry.kind() == LogEntry.Kind.ERASURE) {
       return hasDeletions && isVisible(entry, collectionId, transaction);
     }
-    if (entry.kind() == LogEntry.Kind.DOCUMENT) {
-      isLastShown =
-          !entry.isDeleted()
-              && (hasDeletions || entry.op() != LogEntry.Op.DELETE)
-              && isVisible(entry, collectionId, transaction);
-    } else if (entry.kind() != LogEntry.Kind.COLLECTION) {
-      return false;
-    }
-    return isLastShown && entry.cid() != null;
+    return entry.kind() == LogEntry.Kind.DOCUMENT
+        && entry.cid() != null
+        && !entry.isDeleted()
+        && (hasDeletions || entry.op() != LogEntry.Op.DELETE)
+        && isVisible(entry, collectionId, transaction);
   }
 
   /**
@@ -129,10 +121,10 @@ final class SubscriptionEvents {
   boolean begin(LogEntry entry, Transaction transaction, JsonWriter json) {
     json.reset();
     json.beginObject().name("data");
-    DocId docId = entry.docId();
-    if (docId != null && entry.kind() == LogEntry.Kind.ERASURE) {
+    DocId docId = Objects.requireNonNull(entry.docId());
+    if (entry.kind() == LogEntry.Kind.ERASURE) {
       writeErasure(docId, json);
-    } else if (docId != null && entry.op() == LogEntry.Op.DELETE) {
+    } else if (entry.op() == LogEntry.Op.DELETE) {
       queries.accept(
           transaction, () -> runner.runDeletion(select, docId, transaction, principal, json));
     } else {

@@ -1,5 +1,6 @@
 package io.defradb.db.catalog;
 
+import io.defradb.db.index.DocumentIndexes;
 import io.defradb.db.Catalog;
 import io.defradb.db.index.IndexBuilder;
 import io.defradb.db.keys.ColumnFamilies;
@@ -165,6 +166,9 @@ public final class TransactionCatalog implements Catalog, VersionNumbers {
    */
   private void apply(List<CollectionVersion> versions) {
     CatalogState before = state();
+    if (before.versions().isEmpty()) { // a new store has no index entries to upgrade
+      overlay.put(ColumnFamilies.LOCAL, DocumentIndexes.ARE_NORMAL.storedKey(), new byte[0]);
+    }
     var decimals = new AddedDecimals(before, versions);
     List<CollectionVersion> all = new ArrayList<>(renewedVersions(versions));
     for (CollectionVersion version : SharedFieldPolicies.share(before, all, decimals.changes())) {

@@ -1,5 +1,10 @@
 package io.defradb.db.index;
 
+import io.defradb.db.local.RecordKind;
+import io.defradb.db.local.LocalValue;
+import io.defradb.db.local.Codec;
+import java.util.function.Function;
+import java.util.function.BiFunction;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.order.IndexOrders;
@@ -32,6 +37,10 @@ import org.jspecify.annotations.Nullable;
  * documents by indexed value. Thread-safe.
  */
 public final class DocumentIndexes {
+  /** Exists if all index entries of the store have the forms of {@link EqualValues}. */
+  public static final LocalValue<Boolean> ARE_NORMAL =
+      LocalValue.of(RecordKind.INDEX_FORMS, Codec.EMPTY);
+
   static final byte[] EMPTY = new byte[0];
   private static final int PRODUCT_MAX = 10_000;
 
@@ -103,6 +112,38 @@ public final class DocumentIndexes {
         }
       }
     }
+  }
+
+  /** Returns the indexes of a collection over times, floats or JSON. */
+  public static List<IndexDescription> withSeveralForms(CollectionVersion version) {
+    return version.indexes().stream()
+        .filter(index ->
+            index.fields().stream()
+                .anyMatch(it -> EqualValues.hasSeveralForms(kind(version, it.name()))))
+        .toList();
+  }
+
+  /**
+   * Replaces the entries that have a document's values as they were written by those in the form of
+   * {@link EqualValues}. Returns whether the document then violates the index.
+   */
+  public boolean normalize(
+      Overlay overlay,
+      int collection,
+      CollectionVersion version,
+      IndexDescription index,
+      DocId docId,
+      Map<String, Bytes> values) {
+    Set<List<Bytes>> written = entries(version, index, values, (kind, cbor) -> cbor);
+    Set<List<Bytes>> normal = entries(version, index, values);
+    List<DefraException> violations = new ArrayList<>();
+    if (!written.equals(normal)) {
+      written.forEach(entry ->
+          overlay.delete(ColumnFamilies.INDEX, keys.entry(collection, index.id(), entry, docId)));
+      normal.forEach(
+          entry -> add(overlay, collection, version, index, docId, entry, values, violations::add));
+    }
+    return !violations.isEmpty();
   }
 
   /**
@@ -223,25 +264,34 @@ public final class DocumentIndexes {
    */
   public static Set<List<Bytes>> entries(
       CollectionVersion version, IndexDescription index, @Nullable Map<String, Bytes> values) {
-    Set<List<Bytes>> entries = new HashSet<>();
-    if (values == null) {
-      return entries;
-    }
+    return values == null ? Set.of() : entries(version, index, values, IndexedValues::normal);
+  }
+
+  /** Returns the entries of a document whose values are indexed in the given form. */
+  static Set<List<Bytes>> entries(
+      CollectionVersion version,
+      IndexDescription index,
+      Map<String, Bytes> values,
+      BiFunction<FieldKind, Bytes, Bytes> form) {
+    Function<String, Set<Bytes>> indexed =
+        name -> {
+          FieldKind kind = kind(version, name);
+          return IndexedValues.of(kind, form.apply(kind, value(values, name)));
+        };
     if (index.fields().size() == 1) {
-      String name = index.fields().get(0).name();
-      IndexedValues.of(kind(version, name), value(values, name))
-          .forEach(value -> entries.add(List.of(value)));
+      Set<List<Bytes>> entries = new HashSet<>();
+      indexed.apply(index.fields().get(0).name()).forEach(value -> entries.add(List.of(value)));
       requireFew(entries);
       return entries;
     }
-    return product(version, index, values);
+    return product(index, indexed);
   }
 
   private static Set<List<Bytes>> product(
-      CollectionVersion version, IndexDescription index, Map<String, Bytes> values) {
+      IndexDescription index, Function<String, Set<Bytes>> indexed) {
     Set<List<Bytes>> entries = Set.of(List.of());
     for (IndexDescription.IndexedField field : index.fields()) {
-      Set<Bytes> own = IndexedValues.of(kind(version, field.name()), value(values, field.name()));
+      Set<Bytes> own = indexed.apply(field.name());
       Set<List<Bytes>> longer = new HashSet<>();
       for (List<Bytes> entry : entries) {
         for (Bytes value : own) {

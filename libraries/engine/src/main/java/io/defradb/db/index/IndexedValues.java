@@ -1,6 +1,5 @@
 package io.defradb.db.index;
 
-import io.defradb.document.DecimalStrings;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
 import io.defradb.document.ValueCbor;
@@ -44,23 +43,33 @@ final class IndexedValues {
     return values;
   }
 
+  /** Returns the form that a stored value shares with all equal values. */
+  static Bytes normal(FieldKind kind, Bytes cbor) {
+    return EqualValues.hasSeveralForms(kind)
+        ? Bytes.wrap(ValueCbor.encode(kind, EqualValues.normal(kind, ValueCbor.decode(kind, cbor))))
+        : cbor;
+  }
+
   /**
    * Returns whether JSON contains a leaf twice at one path. All elements of a list have the same
    * path.
    */
   static boolean isRepeating(Bytes json) {
     List<Bytes> all = new ArrayList<>();
-    leaves(ValueCbor.decode(FieldKind.JSON, json), new ArrayList<>(), all);
+    leaves(
+        EqualValues.normal(FieldKind.JSON, ValueCbor.decode(FieldKind.JSON, json)),
+        new ArrayList<>(),
+        all);
     return Set.copyOf(all).size() < all.size();
   }
 
   /** Encodes a value to search for. */
   static Bytes searched(FieldKind kind, Value value) {
     FieldKind element = kind.element();
+    Value indexed = EqualValues.key(kind, value);
     if (kind == FieldKind.JSON) {
-      return leaf(List.of(), value);
+      return leaf(List.of(), indexed);
     }
-    Value indexed = kind == FieldKind.DECIMAL ? DecimalStrings.sortKey(value) : value;
     return Bytes.wrap(ValueCbor.encode(element == null ? kind : element, indexed));
   }
 

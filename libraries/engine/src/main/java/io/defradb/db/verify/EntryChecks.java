@@ -132,6 +132,7 @@ final class EntryChecks {
         .filter(entry ->
             entries.isMaintained(entry) && view.overlay().get(ColumnFamilies.INDEX, entry) == null)
         .findFirst()
+        .filter(entry -> !IndexUpgrade.isPending(view, collection))
         .map(entry -> Finding.of(Finding.Kind.INDEX, collection, docId, "an index lacks it"))
         .or(() -> brokenRule(view, collection, docId, record));
   }
@@ -147,7 +148,9 @@ final class EntryChecks {
 
   static Optional<Finding> index(Inspection view, StoredBlocks blocks, byte[] key, byte[] value) {
     CollectionVersion collection = view.collectionOf(key).orElse(null);
-    if (collection == null || !view.indexEntries(collection).isMaintained(key)) {
+    if (collection == null
+        || !view.indexEntries(collection).isMaintained(key)
+        || IndexUpgrade.isPending(view, collection)) {
       return Optional.empty();
     }
     DocId docId = DocumentKey.docId(key);

@@ -33,7 +33,7 @@ record ViewInstaller(Transaction transaction, Set<String> managed) {
 
   void install(View view) {
     try {
-      List<CollectionDraft> drafts = new SdlReader().read(view.sdl());
+      List<CollectionDraft> drafts = new SdlReader().readViews(view.sdl());
       CollectionVersion.Source.Query query =
           new StoredViewQueries(new GraphqlParser())
               .source(view.query(), null, transaction.catalog());

@@ -61,8 +61,7 @@ final class AggregateParser {
     InputValue order = present(selector.get("order"));
     InputValue field = present(selector.get("field"));
     String documents = documents(host, collection);
-    Filter.Condition elements =
-        documents == null && filter != null ? ConditionParser.block(filter) : null;
+    Filter.Condition elements = documents == null && filter != null ? elements(filter) : null;
     return new Aggregate.Target(
         host,
         field == null ? null : field.text(),
@@ -70,6 +69,11 @@ final class AggregateParser {
         elements,
         documents == null ? elementOrder(host, order) : OrderParser.parse(order),
         Arguments.page(selector));
+  }
+
+  private static Filter.Condition elements(InputValue filter) {
+    CompleteFilters.check(filter);
+    return ConditionParser.block(filter);
   }
 
   private static @Nullable InputValue present(@Nullable InputValue inputValue) {
@@ -99,7 +103,7 @@ final class AggregateParser {
   Similarity similarity(String responseName, Arguments arguments) {
     var named = new ArrayList<Similarity>();
     for (Map.Entry<String, InputValue> argument : arguments.values().entrySet()) {
-      InputValue vector = argument.getValue().members().get("vector");
+      InputValue vector = present(argument.getValue().members().get("vector"));
       if (vector != null) {
         named.add(new Similarity(responseName, argument.getKey(), numbers(vector)));
       }

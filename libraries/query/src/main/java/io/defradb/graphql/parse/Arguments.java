@@ -5,7 +5,6 @@ import io.defradb.graphql.schema.TypeDef;
 import io.defradb.graphql.syntax.Literal;
 import io.defradb.graphql.syntax.Node;
 import io.defradb.request.Page;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,10 +22,47 @@ record Arguments(Map<String, InputValue> values) {
       TypeDef.Input input = type.arguments().get(argument.name());
       Literal literal = argument.value();
       if (input != null) {
+        requireValues(field, argument, literals);
         values.put(argument.name(), literals.coerce(input.type(), literal));
       }
     }
     return new Arguments(values);
+  }
+
+  /** Rejects a variable without a value inside a filter, where it would drop its condition. */
+  private static void requireValues(Node.Field field, Node.Argument argument, Literals literals) {
+    Literal filter = argument.name().equals("filter") ? argument.value() : null;
+    if (AggregateParser.FUNCTIONS.contains(field.name())) { // its arguments are named after lists
+      filter =
+          argument.value() instanceof Literal.ObjectValue selector
+              ? selector.members().stream()
+                  .filter(it -> it.name().equals("filter"))
+                  .map(Literal.Member::value)
+                  .findFirst()
+                  .orElse(null)
+              : null;
+    }
+    if (filter instanceof Literal.ObjectValue) {
+      literals.requireValues(filter);
+    }
+  }
+
+  /**
+   * Returns these arguments, or rejects a null for one of those named. A variable without a value
+   * counts as null.
+   */
+  Arguments withoutNull(String... names) {
+    for (String name : names) {
+      InputValue value = values.get(name);
+      if (value != null
+          && (value.isNull() || value.items().stream().anyMatch(InputValue::isNull))) {
+        throw RequestErrors.of(
+            "the argument is null or its variable is missing: give it a value, or leave it out",
+            "Argument",
+            name);
+      }
+    }
+    return this;
   }
 
   /** Returns the argument, or null if it is absent or null. */
@@ -73,15 +109,8 @@ record Arguments(Map<String, InputValue> values) {
   /** Returns a list of strings, or null if the argument is absent or null. */
   @Nullable List<String> texts(String name) {
     InputValue inputValue = get(name);
-    if (inputValue == null) {
-      return null;
-    }
-    var texts = new ArrayList<String>();
-    for (InputValue item : inputValue.items()) {
-      if (!item.isNull()) {
-        texts.add(item.text());
-      }
-    }
-    return texts;
+    return inputValue == null
+        ? null
+        : inputValue.items().stream().filter(it -> !it.isNull()).map(InputValue::text).toList();
   }
 }

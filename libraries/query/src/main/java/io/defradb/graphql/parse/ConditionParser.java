@@ -32,6 +32,10 @@ final class ConditionParser {
     return FilterOperators.find(operator) != null;
   }
 
+  static boolean isQuantifier(String operator) {
+    return QUANTIFIERS.contains(operator);
+  }
+
   /** Returns whether the operator accepts null like any other operand. */
   static boolean isEquality(String operator) {
     return operator.equals("_eq") || operator.equals("_ne");
@@ -59,7 +63,7 @@ final class ConditionParser {
     }
     return switch (name) {
       case "_and" -> all(each(operand));
-      case "_or" -> operand.isNull() ? all(List.of()) : new Condition.Any(each(operand));
+      case "_or" -> new Condition.Any(each(operand));
       default -> compare(name, operand);
     };
   }
@@ -74,7 +78,7 @@ final class ConditionParser {
 
   private static Condition compare(String operator, InputValue operand) {
     Value value =
-        isOfList(operator) && !operand.isNull()
+        isOfList(operator)
             ? new Value.Items(operand.items().stream().map(InputValue::value).toList())
             : operand.value();
     return new Condition.Compare(operator, value);
@@ -139,9 +143,7 @@ final class ConditionParser {
    */
   static boolean isSeveral(Map.Entry<String, InputValue> member) {
     InputValue inputValue = member.getValue();
-    if (CONNECTIVES.contains(member.getKey())
-        || !inputValue.isObject()
-        || inputValue.members().isEmpty()) {
+    if (CONNECTIVES.contains(member.getKey()) || inputValue.members().isEmpty()) {
       return false;
     }
     return inputValue.members().size() > 1
@@ -154,9 +156,7 @@ final class ConditionParser {
         return new Filter.And(
             inputValue.items().stream().map(it -> json(field, path, it)).toList());
       case "_or":
-        List<Filter> choices =
-            inputValue.items().stream().map(it -> json(field, path, it)).toList();
-        return inputValue.isNull() ? new Filter.And(List.of()) : new Filter.Or(choices);
+        return new Filter.Or(inputValue.items().stream().map(it -> json(field, path, it)).toList());
       case "_not":
         return new Filter.Not(json(field, path, inputValue));
       default:

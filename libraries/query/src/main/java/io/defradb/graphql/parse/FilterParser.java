@@ -1,7 +1,6 @@
 package io.defradb.graphql.parse;
 
 import io.defradb.document.FieldKind;
-import io.defradb.error.DefraException;
 import io.defradb.graphql.schema.Member;
 import io.defradb.graphql.schema.TypeSystem;
 import io.defradb.request.CommitSelect;
@@ -26,20 +25,8 @@ final class FilterParser {
 
   private final TypeSystem types;
 
-  /** True if this parser reads conditions inside {@code _not}. */
-  private final boolean isNegated;
-
   FilterParser(TypeSystem types) {
-    this(types, false);
-  }
-
-  private FilterParser(TypeSystem types, boolean isNegated) {
     this.types = types;
-    this.isNegated = isNegated;
-  }
-
-  private FilterParser negated() {
-    return isNegated ? this : new FilterParser(types, true);
   }
 
   /**
@@ -50,22 +37,22 @@ final class FilterParser {
    */
   @Nullable Filter parse(
       String collection, @Nullable InputValue inputValue, List<Selection> beside) {
-    return inputValue == null ? null : object(collection, inputValue, beside);
+    if (inputValue == null) {
+      return null;
+    }
+    CompleteFilters.check(inputValue);
+    return object(collection, inputValue, beside);
   }
 
   private Filter object(String collection, InputValue inputValue, List<Selection> beside) {
     requireObject(inputValue);
     var parts = new ArrayList<Filter>();
     for (Map.Entry<String, InputValue> member : inputValue.members().entrySet()) {
-      boolean isConnective = ConditionParser.CONNECTIVES.contains(member.getKey());
-      boolean isAsked = !isConnective || !member.getValue().isNull(); // null: no condition
-      if (isAsked) {
-        Filter asked = member(collection, member.getKey(), member.getValue(), beside);
-        if (asked instanceof Filter.And and && ConditionParser.isSeveral(member)) {
-          parts.addAll(and.parts());
-        } else {
-          parts.add(asked);
-        }
+      Filter asked = member(collection, member.getKey(), member.getValue(), beside);
+      if (asked instanceof Filter.And and && ConditionParser.isSeveral(member)) {
+        parts.addAll(and.parts());
+      } else {
+        parts.add(asked);
       }
     }
     // Keep a written _and as an object of its own, because explanations show filters as written.
@@ -74,17 +61,12 @@ final class FilterParser {
   }
 
   /**
-   * Rejects anything but an object or null. Conditions below {@code _alias} are untyped, and a
-   * string would match everything.
+   * Rejects other values, which are possible because conditions below {@code _alias} are untyped.
    */
   private static void requireObject(InputValue inputValue) {
-    if (!inputValue.isObject() && !inputValue.isNull()) {
-      throw notAnObject();
+    if (!inputValue.isObject()) {
+      throw RequestErrors.of("a condition on documents or commits must be an object");
     }
-  }
-
-  private static DefraException notAnObject() {
-    return RequestErrors.of("a condition on documents or commits must be an object");
   }
 
   private Filter member(
@@ -92,7 +74,7 @@ final class FilterParser {
     return switch (name) {
       case "_and" -> new Filter.And(each(collection, inputValue, beside));
       case "_or" -> new Filter.Or(each(collection, inputValue, beside));
-      case "_not" -> new Filter.Not(negated().object(collection, inputValue, beside));
+      case "_not" -> new Filter.Not(object(collection, inputValue, beside));
       case "_alias" -> aliases(collection, inputValue, beside);
       default -> field(collection, name, inputValue, beside);
     };
@@ -135,18 +117,8 @@ final class FilterParser {
     return selections.stream().filter(Select.class::isInstance).map(Select.class::cast);
   }
 
-  /**
-   * Parses conditions on aliases. An empty object matches everything, and a value that is not an
-   * object matches nothing, as in the Go node. Inside {@code _not} the latter would match
-   * everything, so it is rejected.
-   */
   private Filter aliases(String collection, InputValue inputValue, List<Selection> beside) {
-    if (!inputValue.isObject()) {
-      if (isNegated) {
-        throw notAnObject();
-      }
-      return NOTHING;
-    }
+    requireObject(inputValue);
     var parts = new ArrayList<Filter>();
     inputValue
         .members()
@@ -158,11 +130,8 @@ final class FilterParser {
       String collection, String name, InputValue inputValue, List<Selection> beside) {
     return switch (name) {
       case "_and" -> new Filter.And(eachAlias(collection, inputValue, beside));
-      case "_or" ->
-          inputValue.isNull()
-              ? aliases(collection, inputValue, beside)
-              : new Filter.Or(eachAlias(collection, inputValue, beside));
-      case "_not" -> new Filter.Not(negated().aliases(collection, inputValue, beside));
+      case "_or" -> new Filter.Or(eachAlias(collection, inputValue, beside));
+      case "_not" -> new Filter.Not(aliases(collection, inputValue, beside));
       default -> selected(collection, name, inputValue, beside);
     };
   }
@@ -214,9 +183,7 @@ final class FilterParser {
       case "_and" ->
           new Filter.And(inputValue.items().stream().map(FilterParser::ofCommits).toList());
       case "_or" ->
-          inputValue.isNull()
-              ? EVERYTHING
-              : new Filter.Or(inputValue.items().stream().map(FilterParser::ofCommits).toList());
+          new Filter.Or(inputValue.items().stream().map(FilterParser::ofCommits).toList());
       case "_not" -> new Filter.Not(ofCommits(inputValue));
       default -> new Filter.OnAlias(name, ConditionParser.untyped(inputValue));
     };

@@ -36,7 +36,8 @@ final class Literals {
 
   private InputValue coerce(TypeRef type, Literal literal, ValueConverter converter) {
     if (literal instanceof Literal.Variable variable) {
-      return variable(variable.name());
+      InputValue value = variable(variable.name());
+      return converter == ValueConverter.ROUNDING ? rounded(type, value) : value;
     }
     if (literal instanceof Literal.Null) {
       return InputValue.ScalarValue.NULL;
@@ -56,6 +57,15 @@ final class Literals {
             ? new Value.Text(word.name())
             : Scalars.ofLiteral(
                 type.baseName(), literal, name -> variable(name).value(), converter));
+  }
+
+  /** Converts the numbers of a search vector to the precision of its field. */
+  private static InputValue rounded(TypeRef type, InputValue vector) {
+    return vector instanceof InputValue.ListValue list
+        ? new InputValue.ListValue(list.items().stream().map(it -> rounded(type, it)).toList())
+        : new InputValue.ScalarValue(
+            Scalars.ofVariable(
+                type.baseName(), ValueConverter.input(vector.value()), ValueConverter.ROUNDING));
   }
 
   private InputValue variable(String name) {
@@ -82,6 +92,20 @@ final class Literals {
       }
     }
     return new InputValue.ObjectValue(members);
+  }
+
+  /** Throws INVALID_REQUEST if a variable inside a filter has no value. */
+  void requireValues(Literal part) {
+    if (part instanceof Literal.Variable variable && isAbsent(part)) {
+      throw RequestErrors.of(
+          "a variable in the filter has no value: give it one, or pass an optional filter whole as a variable",
+          "Variable",
+          variable.name());
+    } else if (part instanceof Literal.ListValue list) {
+      list.values().forEach(this::requireValues);
+    } else if (part instanceof Literal.ObjectValue object) {
+      object.members().forEach(it -> requireValues(it.value()));
+    }
   }
 
   private boolean isAbsent(Literal literal) {

@@ -75,7 +75,15 @@ final class MutationParser {
         }
       }
     }
+    arguments.withoutNull("encrypt");
     List<String> encrypted = arguments.texts("encryptFields");
+    if (!arguments.isTrue("encrypt")) {
+      arguments.withoutNull("encryptFields");
+      if (encrypted != null && encrypted.isEmpty()) {
+        throw RequestErrors.of(
+            "encryptFields is empty: name the fields to encrypt, or leave the argument out");
+      }
+    }
     return new Mutation.Create(
         field.responseName(),
         collection,

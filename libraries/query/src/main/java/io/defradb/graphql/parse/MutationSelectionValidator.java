@@ -9,13 +9,11 @@ import java.util.Collection;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Rejects a GraphQL mutation whose filter or document IDs depend on a variable without a value, to
- * prevent accidental mass updates and deletes. Such a variable drops its condition, so the mutation
- * would change documents that its author meant to exclude, up to the whole collection. Conditions
- * written in the request itself are not restricted.
+ * Rejects a GraphQL mutation whose filter or document IDs are null or empty, or depend on a
+ * variable without a value, to prevent accidental mass updates and deletes. A mutation changes all
+ * documents only if it has neither argument.
  */
 final class MutationSelectionValidator {
   private static final String ALL = ": to change all of them, leave out filter and docID";
@@ -23,10 +21,6 @@ final class MutationSelectionValidator {
   /** The role of an argument or of a part of one. */
   private enum Role {
     CONDITION,
-    /**
-     * The operand of {@code _and}, {@code _or} or {@code _not}, which must not be an empty list.
-     */
-    CONDITIONS,
     VALUE,
     LIST_OF_VALUES,
     /** The options of an aggregate over a list, such as a filter and a limit. */
@@ -53,19 +47,33 @@ final class MutationSelectionValidator {
   }
 
   /**
-   * Validates {@code filter} and {@code docID} of one mutation, and the arguments of the selections
-   * that the filter refers to.
+   * Validates the variables in {@code filter} and {@code docID} of one mutation.
    *
-   * @param filter the coerced filter; null if absent
    * @throws DefraException INVALID_REQUEST, naming the variable
    */
-  void check(Node.Field mutation, @Nullable InputValue filter) {
+  void checkVariables(Node.Field mutation) {
     for (Node.Argument argument : mutation.arguments()) {
       if (argument.name().equals("docID") || argument.name().equals("filter")) {
         narrowing(argument.name(), argument.value());
       }
     }
-    if (filter != null && isNamingAlias(filter)) {
+  }
+
+  /**
+   * Validates the filter of one mutation, and the arguments of the selections that it refers to.
+   *
+   * @throws DefraException INVALID_REQUEST
+   */
+  void checkFilter(Node.Field mutation, Arguments arguments) {
+    InputValue filter = arguments.values().get("filter");
+    if (filter == null) {
+      return;
+    }
+    if (filter.members().isEmpty()) {
+      throw RequestErrors.of("the filter that chooses the documents of a mutation is empty" + ALL);
+    }
+    CompleteFilters.checkStrictly("filter", filter);
+    if (isNamingAlias(filter)) {
       named(filter, children(mutation), false);
     }
   }
@@ -150,9 +158,9 @@ final class MutationSelectionValidator {
   /** Validates an argument, or a member of one, that can exclude documents or elements. */
   private void narrowing(String name, Literal value) {
     switch (name) {
-      case "filter" -> literal(value, Role.CONDITION);
-      case "docID" -> literal(value, Role.LIST_OF_VALUES);
-      case "limit", "offset" -> literal(value, Role.VALUE);
+      case "filter" -> literal(name, value, Role.CONDITION);
+      case "docID" -> literal(name, value, Role.LIST_OF_VALUES);
+      case "limit", "offset" -> literal(name, value, Role.VALUE);
       case "order", "groupBy" -> {
         // These exclude nothing.
       }
@@ -160,31 +168,19 @@ final class MutationSelectionValidator {
         if (value instanceof Literal.ObjectValue selector) {
           selector.members().forEach(it -> narrowing(it.name(), it.value()));
         } else {
-          literal(value, Role.SELECTOR);
+          literal(name, value, Role.SELECTOR);
         }
       }
     }
   }
 
-  /**
-   * Validates a filter that is given outside of a request. Only an empty object may select all
-   * documents, because there is no other way to express that.
-   *
-   * @throws DefraException INVALID_REQUEST
-   */
-  static void check(InputValue filter) {
-    if (!filter.members().isEmpty() && !isComplete(filter)) {
-      throw RequestErrors.of("a condition of the filter is empty: for all documents write {}");
-    }
-  }
-
-  private void literal(Literal literal, Role role) {
+  private void literal(String member, Literal literal, Role role) {
     if (literal instanceof Literal.Variable variable) {
-      variable(variable.name(), role);
+      variable(member, variable.name(), role);
     } else if (literal instanceof Literal.ListValue list) {
-      list.values().forEach(it -> literal(it, role));
+      list.values().forEach(it -> literal(member, it, role));
     } else if (literal instanceof Literal.ObjectValue object) {
-      object.members().forEach(it -> literal(it.value(), role(it.name(), role)));
+      object.members().forEach(it -> literal(it.name(), it.value(), role(it.name(), role)));
     }
   }
 
@@ -192,16 +188,14 @@ final class MutationSelectionValidator {
     if (parent == Role.VALUE || parent == Role.LIST_OF_VALUES) {
       return parent;
     }
-    if (ConditionParser.CONNECTIVES.contains(member)) {
-      return Role.CONDITIONS;
-    }
+
     if (!ConditionParser.isComparison(member)) {
       return Role.CONDITION;
     }
     return ConditionParser.isOfList(member) ? Role.LIST_OF_VALUES : Role.VALUE;
   }
 
-  private void variable(String name, Role role) {
+  private void variable(String member, String name, Role role) {
     InputValue value = variables.getOrDefault(name, InputValue.ScalarValue.NULL);
     boolean hasNull =
         role == Role.LIST_OF_VALUES && value.items().stream().anyMatch(InputValue::isNull);
@@ -213,17 +207,11 @@ final class MutationSelectionValidator {
           "Variable",
           name);
     }
-    boolean isComplete =
-        switch (role) {
-          case CONDITION -> isComplete(value);
-          case CONDITIONS -> !value.items().isEmpty() && areComplete(value.items());
-          case VALUE, LIST_OF_VALUES -> true;
-          case SELECTOR -> {
-            InputValue filter = value.members().get("filter");
-            yield filter == null || areComplete(List.of(filter));
-          }
-        };
-    if (!isComplete) {
+    InputValue condition =
+        role == Role.SELECTOR
+            ? value.members().get("filter")
+            : role == Role.CONDITION ? value : null;
+    if (condition != null && (condition.isNull() || !isComplete(member, condition))) {
       throw RequestErrors.of(
           "the variable that chooses the documents of a mutation has an empty condition" + ALL,
           "Variable",
@@ -231,34 +219,12 @@ final class MutationSelectionValidator {
     }
   }
 
-  private static boolean areComplete(List<InputValue> conditions) {
-    return conditions.stream().allMatch(it -> !it.isNull() && isComplete(it));
-  }
-
-  /** Returns whether the condition and all conditions inside it can exclude a document. */
-  private static boolean isComplete(InputValue condition) {
-    if (!condition.isObject()) {
-      return true; // a value to compare with
+  private static boolean isComplete(String member, InputValue condition) {
+    try {
+      CompleteFilters.checkStrictly(member, condition);
+      return true;
+    } catch (DefraException incomplete) {
+      return false;
     }
-    boolean isAsking = false;
-    for (Map.Entry<String, InputValue> member : condition.members().entrySet()) {
-      String name = member.getKey();
-      InputValue value = member.getValue();
-      boolean isWhole;
-      if (ConditionParser.CONNECTIVES.contains(name)) {
-        isWhole = areComplete(value.items());
-        isAsking |= !value.items().isEmpty(); // null means no condition
-      } else if (ConditionParser.isComparison(name)) {
-        isWhole = !value.isNull() || ConditionParser.isEquality(name);
-        isAsking = true;
-      } else {
-        isWhole = isComplete(value) && !(name.equals("_alias") && value.isNull());
-        isAsking = true;
-      }
-      if (!isWhole) {
-        return false;
-      }
-    }
-    return isAsking;
   }
 }

@@ -86,12 +86,17 @@ public final class RequestParser {
   }
 
   /**
-   * Parses the filter of a mutation that is given outside of a request, as JSON.
+   * Parses the filter of a mutation that is given outside of a request.
    *
    * @throws io.defradb.error.DefraException INVALID_REQUEST for a condition without an operand
    */
   public static Filter changeFilter(TypeSystem types, String collection, InputValue inputValue) {
-    MutationSelectionValidator.check(inputValue);
+    if (inputValue.members().isEmpty()) {
+      throw RequestErrors.of(
+          "the filter is empty: to change all documents, send update_%1$s or delete_%1$s by GraphQL without filter and docID"
+              .formatted(collection));
+    }
+    CompleteFilters.checkStrictly("filter", inputValue);
     return filter(types, collection, inputValue);
   }
 
@@ -100,11 +105,13 @@ public final class RequestParser {
     if (name.equals("__typename")) {
       return new TypeName(field.responseName(), root.name());
     }
-    Arguments arguments = selections.arguments(root, field);
     if (kind == Document.Operation.Kind.MUTATION) {
-      changed.check(field, arguments.get("filter"));
-      return new MutationParser(types, selections).parse(field, arguments);
+      changed.checkVariables(field);
+      Arguments given = selections.arguments(root, field);
+      changed.checkFilter(field, given);
+      return new MutationParser(types, selections).parse(field, given);
     }
+    Arguments arguments = selections.arguments(root, field);
     if (AggregateParser.FUNCTIONS.contains(name)) {
       return new TopAggregate(
           selections.aggregates().parse(field.responseName(), name, null, arguments));

@@ -53,7 +53,14 @@ final class SelectionParser {
 
   Arguments arguments(TypeDef.ObjectType parent, Node.Field field) {
     TypeDef.Field type = types.field(parent, field.name());
-    return type == null ? new Arguments(Map.of()) : Arguments.of(field, type, literals);
+    if (type == null) {
+      return new Arguments(Map.of());
+    }
+    Arguments arguments = Arguments.of(field, type, literals);
+    // The arguments of these fields are named after lists.
+    return AggregateParser.FUNCTIONS.contains(field.name()) || field.name().equals("_similarity")
+        ? arguments
+        : arguments.withoutNull("docID", "cid");
   }
 
   /** Parses a selection of documents or of a single related one. */
@@ -153,9 +160,11 @@ final class SelectionParser {
         ofCommits(field, typeName(kind, fieldName)));
   }
 
-  /** Returns the number of levels to select. A negative one means all levels. */
   private static @Nullable Long levels(@Nullable Long depth) {
-    return depth != null && depth < 0 ? Long.valueOf(Long.MAX_VALUE) : depth;
+    if (depth != null && depth < 0) {
+      throw RequestErrors.of("depth must not be negative: leave it out to select all levels");
+    }
+    return depth;
   }
 
   private static String typeName(CommitSelect.Kind kind, @Nullable String part) {

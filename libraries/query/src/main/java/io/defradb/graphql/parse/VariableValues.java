@@ -1,5 +1,6 @@
 package io.defradb.graphql.parse;
 
+import java.util.Set;
 import io.defradb.document.InputText;
 import io.defradb.document.Value;
 import io.defradb.document.ValueConverter;
@@ -37,6 +38,7 @@ public final class VariableValues {
   /** Returns the coerced variables. Throws INVALID_REQUEST for the first invalid value. */
   public static Map<String, InputValue> coerce(
       TypeSystem types,
+      Document document,
       Document.Operation operation,
       Map<String, ? extends @Nullable Object> given) {
     if (operation.variables().isEmpty()) {
@@ -44,12 +46,20 @@ public final class VariableValues {
     }
     var values = new LinkedHashMap<String, InputValue>();
     var coercion = new VariableValues(types, false);
+    Set<String> vectors =
+        operation.variables().stream().anyMatch(it -> it.type().baseName().startsWith("Float"))
+            ? VectorVariables.of(document, operation)
+            : Set.of();
     for (Document.Variable variable : operation.variables()) {
       boolean isGiven = given.containsKey(variable.name());
       if (isGiven
           || variable.defaultValue() != null
           || variable.type() instanceof TypeRef.NonNull) {
-        values.put(variable.name(), coercion.value(variable, isGiven, given.get(variable.name())));
+        ValueConverter converter =
+            vectors.contains(variable.name()) ? ValueConverter.ROUNDING : ValueConverter.ARGUMENT;
+        values.put(
+            variable.name(),
+            coercion.value(variable, isGiven, given.get(variable.name()), converter));
       }
     }
     return values;
@@ -62,10 +72,14 @@ public final class VariableValues {
    */
   public static InputValue filter(TypeSystem types, TypeRef type, Object input) {
     var variable = new Document.Variable("filter", type, null);
-    return new VariableValues(types, true).value(variable, true, input);
+    return new VariableValues(types, true).value(variable, true, input, ValueConverter.ARGUMENT);
   }
 
-  private InputValue value(Document.Variable variable, boolean isGiven, @Nullable Object input) {
+  private InputValue value(
+      Document.Variable variable,
+      boolean isGiven,
+      @Nullable Object input,
+      ValueConverter converter) {
     if (input == null) {
       if (!isGiven && variable.defaultValue() != null) {
         return new Literals(types, Map.of()).coerce(variable.type(), variable.defaultValue());
@@ -76,7 +90,7 @@ public final class VariableValues {
       return InputValue.ScalarValue.NULL;
     }
     var faults = new ArrayList<String>();
-    InputValue value = coerce(variable.type(), input, ValueConverter.ARGUMENT, faults);
+    InputValue value = coerce(variable.type(), input, converter, faults);
     if (!faults.isEmpty()) {
       throw refused(
           variable,

@@ -5,7 +5,7 @@ package io.defradb.graphql.schema;
  * limit} and {@code filter}, which clients see through introspection.
  */
 final class TypeDescriptions {
-  static final String LIMIT = "How many results at most; zero means no limit.";
+  static final String LIMIT = "How many results at most; null means no limit.";
   static final String OFFSET = "How many results to leave out first.";
   static final String CID = "Read documents as they were at the commit with this CID.";
   static final String DOC_IDS = "Only documents whose docID is in this list.";

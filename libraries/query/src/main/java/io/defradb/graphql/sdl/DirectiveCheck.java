@@ -1,5 +1,6 @@
 package io.defradb.graphql.sdl;
 
+import io.defradb.graphql.syntax.Literal;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.graphql.schema.TypeDef;
@@ -33,6 +34,10 @@ final class DirectiveCheck {
           "permission",
           "policy",
           "relation");
+
+  /** Directives whose readers would ignore a null argument. */
+  private static final Set<String> NULL_TURNS_OFF =
+      Set.of("branchable", "constraints", "crdt", "embedding", "materialized");
 
   private static final String DEFAULT_HINT =
       " That is the form of DefraDB 1.x; this node follows v0.19, where the argument depends on the type: string, bool, int, float, dateTime, json or blob.";
@@ -120,6 +125,15 @@ final class DirectiveCheck {
                 + argument.value()
                 + ".\n"
                 + String.join("\n", invalid));
+      }
+      if (argument.value() instanceof Literal.Null && NULL_TURNS_OFF.contains(directive.name())) {
+        report(
+            "Argument \""
+                + argument.name()
+                + "\" of directive \"@"
+                + directive.name()
+                + "\" must not be null. Place: "
+                + place);
       }
       if (!names.add(argument.name())) {
         report("There can be only one argument named \"" + argument.name() + "\".");

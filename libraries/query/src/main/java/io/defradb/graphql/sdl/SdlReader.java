@@ -26,7 +26,15 @@ public final class SdlReader {
    * Parses a text without extensions of existing types. Relations may refer to types outside of it.
    */
   public List<CollectionDraft> read(String sdl) {
-    SdlTypes types = readAll(sdl);
+    return withoutExtensions(readAll(sdl));
+  }
+
+  /** Parses the types of views, which are materialized only if they say so. */
+  public List<CollectionDraft> readViews(String sdl) {
+    return withoutExtensions(readAll(sdl, true));
+  }
+
+  private static List<CollectionDraft> withoutExtensions(SdlTypes types) {
     if (!types.extensions().isEmpty()) {
       throw new DefraException(
           ErrorCode.INVALID_SCHEMA,
@@ -39,18 +47,22 @@ public final class SdlReader {
 
   /** Parses a text. Extensions of types in the same text are merged into these types. */
   public SdlTypes readAll(String sdl) {
+    return readAll(sdl, false);
+  }
+
+  private static SdlTypes readAll(String sdl, boolean areViews) {
     SdlDocument document = TypeExtensions.join(SdlParser.parse(sdl));
     var own = new TypeSystem(List.of());
     DirectiveCheck.check(own, document);
     Declarations.check(own, document.declarations());
     TypeExtensions.check(document.extensions());
     return new SdlTypes(
-        document.types().stream().map(type -> draft(type, false)).toList(),
-        document.extensions().stream().map(type -> draft(type, true)).toList(),
+        document.types().stream().map(type -> draft(type, false, areViews)).toList(),
+        document.extensions().stream().map(type -> draft(type, true, areViews)).toList(),
         TypeExtensions.marks(document.extensions()));
   }
 
-  private static CollectionDraft draft(SdlDocument.Type type, boolean isExtension) {
+  private static CollectionDraft draft(SdlDocument.Type type, boolean isExtension, boolean isView) {
     var fields = new ArrayList<CollectionDraft.Field>();
     var indexes = new ArrayList<IndexRequest>();
     var embeddings = new ArrayList<VectorEmbedding>();
@@ -87,7 +99,7 @@ public final class SdlReader {
         fields,
         indexes,
         PermissionDirectiveReader.read(type, policy, isExtension),
-        isOn(type, "materialized", true),
+        isOn(type, "materialized", !isView || type.isInterface()),
         isOn(type, "branchable", false),
         type.isInterface(),
         embeddings,

@@ -205,7 +205,7 @@ final class DefinitionValidator {
           && argument.name().equals("docID")
           && input.type() instanceof TypeRef.ListOf
           && argument.value() instanceof Literal.Variable variable) {
-        uses.add(new VariableUse(variable.name(), input.type(), true));
+        uses.add(new VariableUse(variable.name(), input.type(), VariableUse.Position.DOC_IDS));
       } else {
         literal(argument.value(), input == null ? null : input.type());
       }
@@ -215,7 +215,7 @@ final class DefinitionValidator {
   /** Records variables and reports duplicate members. */
   private void literal(Literal literal, @Nullable TypeRef expected) {
     if (literal instanceof Literal.Variable variable) {
-      uses.add(new VariableUse(variable.name(), expected, false));
+      uses.add(new VariableUse(variable.name(), expected, VariableUse.Position.OTHER));
     } else if (literal instanceof Literal.ListValue listValue) {
       TypeRef inner = expected instanceof TypeRef.NonNull nonNull ? nonNull.inner() : expected;
       TypeRef element = inner instanceof TypeRef.ListOf list ? list.element() : null;
@@ -231,7 +231,15 @@ final class DefinitionValidator {
             type instanceof TypeDef.InputType inputType
                 ? inputType.fields().get(member.name())
                 : null;
-        literal(member.value(), input == null ? null : input.type());
+        if (input != null
+            && type instanceof TypeDef.InputType selector
+            && Scalars.isSimilarity(selector)
+            && input.type().baseName().startsWith("Float")
+            && member.value() instanceof Literal.Variable vector) {
+          uses.add(new VariableUse(vector.name(), input.type(), VariableUse.Position.VECTOR));
+        } else {
+          literal(member.value(), input == null ? null : input.type());
+        }
       }
     }
   }

@@ -28,8 +28,11 @@ public final class Scalars {
   /** Returns the converter for the members of an input object. */
   public static ValueConverter converter(TypeDef.InputType input) {
     // The vector of a similarity is neither stored nor tested for equality.
-    boolean isComputedWith = input.name().endsWith("__SimilaritySelector");
-    return isComputedWith ? ValueConverter.ROUNDING : ValueConverter.ARGUMENT;
+    return isSimilarity(input) ? ValueConverter.ROUNDING : ValueConverter.ARGUMENT;
+  }
+
+  static boolean isSimilarity(TypeDef.InputType input) {
+    return input.name().endsWith("__SimilaritySelector");
   }
 
   /**

@@ -10,10 +10,23 @@ import org.jspecify.annotations.Nullable;
  * validation can compare it with the variable's declaration.
  *
  * @param expected the expected type; null if any type is accepted
- * @param isDocIds whether it is the argument {@code docID}, whose type differs between queries and
- *     mutations
+ * @param position where it stands
  */
-record VariableUse(String name, @Nullable TypeRef expected, boolean isDocIds) {
+record VariableUse(String name, @Nullable TypeRef expected, Position position) {
+  /** The positions of variables, with the declared types that fit them besides the expected one. */
+  enum Position {
+    OTHER(""),
+    /** The argument {@code docID}, whose type differs between queries and mutations. */
+    DOC_IDS("(ID|String)!?|\\[(ID|String)!]!?"),
+    /** A search vector, which is rounded to the precision of its field. */
+    VECTOR("\\[Float(32|64)?!?]!?");
+
+    private final String types;
+
+    Position(String types) {
+      this.types = types;
+    }
+  }
 
   /**
    * The other types that fit a type. SDL calls a Float64 a Float, and requests must survive the
@@ -32,7 +45,7 @@ record VariableUse(String name, @Nullable TypeRef expected, boolean isDocIds) {
   boolean accepts(TypeRef given) {
     return expected == null
         || isFitting(given, expected)
-        || (isDocIds && given.toString().matches("(ID|String)!?|\\[(ID|String)!]!?"));
+        || given.toString().matches(position.types);
   }
 
   /** Returns whether a value of type {@code given} is valid where {@code expected} is required. */

@@ -5,7 +5,7 @@ import io.defradb.document.Value;
 
 /**
  * Implements the query aggregate {@code _avg}: the sum of the non-null values divided by their
- * number, or 0 if there are none.
+ * number, or null if there are none.
  */
 final class AverageFunction implements AggregateFunction {
   @Override
@@ -27,7 +27,7 @@ final class AverageFunction implements AggregateFunction {
 
       @Override
       public Value result() {
-        return new Value.Float64(sum.count() == 0 ? 0 : sum.toDouble() / sum.count());
+        return sum.count() == 0 ? Value.NULL : new Value.Float64(sum.toDouble() / sum.count());
       }
     };
   }

@@ -52,7 +52,10 @@ final class DecimalSum implements Accumulator {
 
   @Override
   public Value result() {
-    return new Value.Text((isAverage && count > 0 ? quotient() : sum).toPlainString());
+    if (isAverage && count == 0) {
+      return Value.NULL;
+    }
+    return new Value.Text((isAverage ? quotient() : sum).toPlainString());
   }
 
   private BigDecimal quotient() {

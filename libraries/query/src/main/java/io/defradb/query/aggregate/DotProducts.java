@@ -14,13 +14,13 @@ public final class DotProducts {
   private DotProducts() {}
 
   /**
-   * Returns the dot product, in single precision for {@code Float32}; 0 if the source is unset.
+   * Returns the dot product, in single precision for {@code Float32}; null if the source is unset.
    *
    * @throws DefraException INVALID_REQUEST when the lengths differ
    */
   public static Value of(Value source, List<Double> vector) {
     if (!(source instanceof Value.Items items)) {
-      return new Value.Float64(0);
+      return Value.NULL;
     }
     List<Value> numbers = items.values();
     if (numbers.size() != vector.size()) {

@@ -1,13 +1,21 @@
 package io.defradb.query.aggregate;
 
+import java.math.BigInteger;
+import io.defradb.error.ErrorCode;
+import io.defradb.error.DefraException;
 import io.defradb.document.Value;
 
 /**
  * A running total for the query aggregates {@code _sum} and {@code _avg}. It is an exact integer
- * while all numbers are integers and it does not overflow, and a double afterwards.
+ * while all numbers are integers and the total has at most 64 bits, and otherwise the nearest
+ * double.
  */
 final class Sum {
   private long whole;
+
+  /** The total of the integers is {@code whole} plus this many times 2 to the 64th. */
+  private long carry;
+
   private double real;
   private boolean isReal;
   private long count;
@@ -33,18 +41,16 @@ final class Sum {
     long sum = whole + number;
     boolean isOverflow = ((whole ^ sum) & (number ^ sum)) < 0;
     if (isOverflow) {
-      isReal = true;
-      real = (double) whole + number;
-    } else {
-      whole = sum;
+      carry += Long.signum(number);
     }
+    whole = sum;
   }
 
   private void addReal(double number) {
     count++;
     if (!isReal) {
+      real = toDouble();
       isReal = true;
-      real = whole;
     }
     real += number;
   }
@@ -53,11 +59,25 @@ final class Sum {
     return count;
   }
 
+  /** Returns the total. Throws INVALID_VALUE if it is too large for a double. */
   double toDouble() {
-    return isReal ? real : whole;
+    if (!Double.isFinite(real)) {
+      throw new DefraException(
+          ErrorCode.INVALID_VALUE,
+          "the sum is too large for a Float: leave the largest values out with a filter");
+    }
+    if (isReal) {
+      return real;
+    }
+    return carry == 0
+        ? whole
+        : BigInteger.valueOf(carry)
+            .shiftLeft(Long.SIZE)
+            .add(BigInteger.valueOf(whole))
+            .doubleValue();
   }
 
   Value result() {
-    return isReal ? new Value.Float64(real) : new Value.Int(whole);
+    return isReal || carry != 0 ? new Value.Float64(toDouble()) : new Value.Int(whole);
   }
 }

@@ -5,16 +5,11 @@ import io.defradb.document.Value;
 
 /**
  * Base class of the query filter operators that compare by order: {@code _gt}, {@code _ge}, {@code
- * _lt} and {@code _le}. A null operand is less than every value, but an unset field satisfies no
- * comparison with a value.
+ * _lt} and {@code _le}. An unset field satisfies no comparison.
  */
 abstract class ComparisonOperator implements FilterOperator {
   /** Tests a comparison result, as of {@code compare(value, operand)} with both set. */
   abstract boolean accepts(int order);
-
-  abstract boolean acceptsNullAgainstNull();
-
-  abstract boolean acceptsValueAgainstNull();
 
   @Override
   public boolean isFor(FieldKind kind) {
@@ -29,17 +24,11 @@ abstract class ComparisonOperator implements FilterOperator {
     boolean isString = kind == FieldKind.STRING || kind == FieldKind.ID;
     return kind == FieldKind.DATE_TIME
         || (isString && operand instanceof Value.Text)
-        || operand.isNull()
         || Numbers.isNumber(operand);
   }
 
   @Override
   public ValueTest prepare(FieldKind kind, Value operand) {
-    if (operand.isNull()) {
-      boolean forNull = acceptsNullAgainstNull();
-      boolean forValue = acceptsValueAgainstNull();
-      return value -> value.isNull() ? forNull : forValue;
-    }
     if (kind == FieldKind.INT && operand instanceof Value.Int number) {
       long limit = number.value();
       return value -> value instanceof Value.Int it && accepts(Long.compare(it.value(), limit));

@@ -65,19 +65,8 @@ public final class FieldTests {
     }
     String actual = rules.typeName(operand);
     return value -> {
-      var unfit =
-          new DefraException(
-              ErrorCode.INVALID_REQUEST,
-              "unexpected type",
-              "Property",
-              "condition",
-              "Actual",
-              actual);
-      throw operand.isNull()
-          ? unfit.with(
-              "Remedy",
-              "only _eq and _ne take null; leave the condition out to match all documents")
-          : unfit;
+      throw new DefraException(
+          ErrorCode.INVALID_REQUEST, "unexpected type", "Property", "condition", "Actual", actual);
     };
   }
 

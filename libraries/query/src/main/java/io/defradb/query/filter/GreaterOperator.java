@@ -2,7 +2,6 @@ package io.defradb.query.filter;
 
 /**
  * Implements the query filter operator {@code _gt}, which matches values greater than the operand.
- * Every set value is greater than null.
  */
 final class GreaterOperator extends ComparisonOperator {
   @Override
@@ -18,15 +17,5 @@ final class GreaterOperator extends ComparisonOperator {
   @Override
   boolean accepts(int order) {
     return order > 0;
-  }
-
-  @Override
-  boolean acceptsNullAgainstNull() {
-    return false;
-  }
-
-  @Override
-  boolean acceptsValueAgainstNull() {
-    return true;
   }
 }

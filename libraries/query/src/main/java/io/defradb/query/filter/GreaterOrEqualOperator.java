@@ -2,7 +2,7 @@ package io.defradb.query.filter;
 
 /**
  * Implements the query filter operator {@code _ge}, which matches values greater than or equal to
- * the operand. Every value is at least null, null included.
+ * the operand.
  */
 final class GreaterOrEqualOperator extends ComparisonOperator {
   @Override
@@ -18,15 +18,5 @@ final class GreaterOrEqualOperator extends ComparisonOperator {
   @Override
   boolean accepts(int order) {
     return order >= 0;
-  }
-
-  @Override
-  boolean acceptsNullAgainstNull() {
-    return true;
-  }
-
-  @Override
-  boolean acceptsValueAgainstNull() {
-    return true;
   }
 }

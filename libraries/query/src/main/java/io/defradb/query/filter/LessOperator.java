@@ -1,9 +1,6 @@
 package io.defradb.query.filter;
 
-/**
- * Implements the query filter operator {@code _lt}, which matches values less than the operand.
- * Nothing is less than null, and unset fields never match.
- */
+/** Implements the query filter operator {@code _lt}, which matches values less than the operand. */
 final class LessOperator extends ComparisonOperator {
   @Override
   public String name() {
@@ -18,15 +15,5 @@ final class LessOperator extends ComparisonOperator {
   @Override
   boolean accepts(int order) {
     return order < 0;
-  }
-
-  @Override
-  boolean acceptsNullAgainstNull() {
-    return false;
-  }
-
-  @Override
-  boolean acceptsValueAgainstNull() {
-    return false;
   }
 }

@@ -2,7 +2,7 @@ package io.defradb.query.filter;
 
 /**
  * Implements the query filter operator {@code _le}, which matches values less than or equal to the
- * operand. Only an unset field is at most null.
+ * operand.
  */
 final class LessOrEqualOperator extends ComparisonOperator {
   @Override
@@ -18,15 +18,5 @@ final class LessOrEqualOperator extends ComparisonOperator {
   @Override
   boolean accepts(int order) {
     return order <= 0;
-  }
-
-  @Override
-  boolean acceptsNullAgainstNull() {
-    return true;
-  }
-
-  @Override
-  boolean acceptsValueAgainstNull() {
-    return false;
   }
 }

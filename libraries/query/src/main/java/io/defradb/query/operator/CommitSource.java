@@ -139,8 +139,7 @@ final class CommitSource {
 
   private CommitChain chain(List<Cid> heads, @Nullable Long depth) {
     long levels = Objects.requireNonNullElse(depth, CommitChain.ALL_LEVELS);
-    return new CommitChain(
-        commits, budget, heads, Math.max(levels, 1)); // the heads are always returned
+    return new CommitChain(commits, budget, levels == 0 ? List.of() : heads, levels);
   }
 
   /** Concatenates the rows of several sources; each source is opened when it is reached. */

@@ -235,7 +235,7 @@ final class Evaluator {
     }
     List<Value> elements = new ArrayList<>();
     for (Value element : items.values()) {
-      if (target.filter().matches(element) && !(target.isNullLeftOut() && element.isNull())) {
+      if (target.filter().matches(element)) {
         elements.add(element);
       }
     }

@@ -165,8 +165,8 @@ public final class ExecutionContext {
   }
 
   /**
-   * Reads the rows of a materialized view. Withdrawn rows are computed as a refresh would, and the
-   * rows of a banned caller with its own rights.
+   * Reads the rows of a materialized view. Before its first refresh and after a withdrawal, they
+   * are computed as a refresh would, and the rows of a banned caller with its own rights.
    */
   Operator open(PlanNode.MaterializedView plan) {
     CollectionVersion view = plan.view();
@@ -175,7 +175,12 @@ public final class ExecutionContext {
             .viewStamps()
             .map(stamps -> stamps.isBanned(view, principal.did()))
             .orElse(false);
-    if (!isBanned && transaction.viewStamps().map(stamps -> stamps.isValid(view)).orElse(true)) {
+    if (!isBanned
+        && transaction
+            .viewStamps()
+            .map(stamps ->
+                stamps.isValid(view) && (stamps.isFilled(view) || materializedRows(view).hasRows()))
+            .orElse(true)) {
       return new MaterializedViewOperator(this, plan);
     }
     rights.requireRead(view.name());

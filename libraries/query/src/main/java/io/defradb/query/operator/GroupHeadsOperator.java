@@ -128,36 +128,23 @@ final class GroupHeadsOperator implements Operator {
     return rowsRead + executionContext.discarded().total() - discardedBefore <= size / 4;
   }
 
-  /**
-   * Reads the source and the deciding rows in turn until the order is known. Returns whether it is.
-   */
+  /** Reads the source until the order of the groups is known. Returns whether it is. */
   private boolean sortGroups() {
     long open = table.groups().size();
     if (plan.fallback().isSortedAfter() || open < 2 || isSortedWithoutTies()) {
       return true;
     }
     RowSelection source = plan.source();
-    RowSelection deciding = plan.fallback().deciding();
-    boolean isDecided =
-        deciding != null && !(deciding.keys().isEmpty() && deciding.conditions().isEmpty());
-    // Half of the rows that are worth reading are deciding rows. A higher limit would favour a
-    // sort.
-    long decidingMax = Math.min(size / 8, executionContext.budget().documentsLeft() / 2);
     Operator first =
         open(source.conditions().isEmpty() ? source : source.where(withValuesOf(found.keySet())));
-    try (Operator second =
-        deciding != null && isDecided
-            ? open(deciding.over(unplacedMembers()).limitedTo(new RowRange(0, decidingMax)))
-            : null) {
-      long end = second == null ? Long.MAX_VALUE : 2 * decidingMax;
+    try {
       int gap = 0;
-      for (long position = 0; open > 1 && position < end && isWorthIt(position); position++) {
-        // Among deciding rows, a position also depends on the rows of the placed groups.
-        if (second == null && ++gap == GAP_MAX) {
+      for (long position = 0; open > 1 && isWorthIt(position); position++) {
+        if (++gap == GAP_MAX) {
           first.close();
           first = open(unplacedMembers());
         }
-        Row row = second == null || position % 2 == 0 ? first.next() : second.next();
+        Row row = first.next();
         GroupTable.Group group = row == null ? null : table.of(row, Long.MAX_VALUE);
         if (group != null && group.position == Long.MAX_VALUE) {
           group.position = position;

@@ -23,7 +23,6 @@ final class GroupOperator implements Operator {
   private final ExecutionContext executionContext;
   private final AllMembers members;
   private final GroupTable table;
-  private final @Nullable GroupOrder order;
 
   /** The operators of the listed inner groups, which count their memory until they are closed. */
   private final List<Operator> innerGroups = new ArrayList<>();
@@ -35,13 +34,12 @@ final class GroupOperator implements Operator {
     if (above instanceof AllMembers enclosing) {
       keys.addAll(enclosing.keys());
     }
-    RowSelection deciding = plan.deciding();
+
     this.plan = plan;
     this.above = above;
     this.executionContext = executionContext;
     this.members = new AllMembers(keys, this::openSource, executionContext);
     this.table = new GroupTable(keys, plan.uses(), executionContext);
-    this.order = deciding == null ? null : new GroupOrder(deciding, executionContext);
   }
 
   private Operator openSource() {
@@ -56,9 +54,6 @@ final class GroupOperator implements Operator {
         if (!isDirect(use.members())) {
           addInnerGroups(use);
         }
-      }
-      if (order != null) {
-        order.finish(table.groups(), members);
       }
       members.close();
       groups = table.rows();
@@ -78,7 +73,7 @@ final class GroupOperator implements Operator {
     long index = 0;
     try (Operator source = openSource()) {
       for (Row row = source.next(); row != null; row = source.next()) {
-        GroupTable.Group group = table.of(row, GroupOrder.ofSourceRow(index++));
+        GroupTable.Group group = table.of(row, index++);
         group.row.pass(row);
         members.add(row);
         receivers.accept(group, row);
@@ -105,9 +100,7 @@ final class GroupOperator implements Operator {
     }
   }
 
-  /**
-   * Returns an action that gives a row to the uses, and to the order, that select from some input.
-   */
+  /** Returns an action that gives a row to the uses that select from some input. */
   private BiConsumer<GroupTable.Group, Row> receivers(Predicate<RowSelection> isOfInput) {
     List<PlanNode.MemberUse> uses = plan.uses();
     int[] indexes =
@@ -115,16 +108,12 @@ final class GroupOperator implements Operator {
             .filter(i -> isOfInput.test(uses.get(i).members()))
             .toArray();
     List<RowCondition> conditions = uses.stream().map(it -> it.members().condition()).toList();
-    RowSelection deciding = plan.deciding();
-    GroupOrder ordering = deciding != null && isOfInput.test(deciding) ? order : null;
+
     return (group, row) -> {
       for (int i : indexes) {
         if (executionContext.conditions().isMet(conditions.get(i), row)) {
           group.collectors.get(i).add(row);
         }
-      }
-      if (ordering != null) {
-        ordering.add(group, row);
       }
     };
   }
@@ -133,9 +122,7 @@ final class GroupOperator implements Operator {
   public void close() {
     innerGroups.forEach(Operator::close);
     members.close();
-    if (order != null) {
-      order.close();
-    }
+
     table.close();
   }
 }

@@ -1,8 +1,7 @@
 package io.defradb.query.operator;
 
-import io.defradb.document.FieldKind;
+import io.defradb.db.index.EqualValues;
 import io.defradb.document.Value;
-import io.defradb.query.filter.ValueOrder;
 import io.defradb.query.plan.Expression;
 import io.defradb.query.plan.PlanNode;
 import java.util.ArrayList;
@@ -12,7 +11,6 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** The groups of one operator by their keys, with what each group keeps of its members. */
 final class GroupTable implements AutoCloseable {
@@ -29,11 +27,8 @@ final class GroupTable implements AutoCloseable {
     final GroupRow row;
     final List<MemberCollector> collectors;
 
-    /** The position of its first row if the rows of the source and the deciding rows alternate. */
+    /** The position of its first row in the source. */
     long position;
-
-    /** Its first row among the deciding rows, if these are sorted. */
-    RowComparator.@Nullable Entry first;
 
     private boolean isFinished;
 
@@ -103,18 +98,8 @@ final class GroupTable implements AutoCloseable {
     return values;
   }
 
-  /**
-   * Returns a key value. Equal keys must be equal records, so negative zero becomes positive zero.
-   */
   private Value keyValue(Expression key, Row row) {
-    Value value = executionContext.evaluator().evaluate(key, row);
-    if (key.valueKind() == FieldKind.FLOAT64 && value instanceof Value.Float64 number) {
-      return new Value.Float64(number.value() + 0.0);
-    }
-    if (key.valueKind() == FieldKind.FLOAT32 && value instanceof Value.Float32 number) {
-      return new Value.Float32(number.value() + 0.0f);
-    }
-    return ValueOrder.of(key.valueKind()).key(value);
+    return EqualValues.key(key.valueKind(), executionContext.evaluator().evaluate(key, row));
   }
 
   @Override

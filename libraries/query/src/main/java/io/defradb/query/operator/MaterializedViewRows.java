@@ -41,6 +41,10 @@ final class MaterializedViewRows {
     table.put(local, row, Bytes.wrap(json));
   }
 
+  boolean hasRows() {
+    return table.contains(local, 0L);
+  }
+
   /** Deletes all rows from number {@code first} on. */
   void deleteFrom(long first) {
     long row = first;

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AggregatePlanner {
   static final String COUNT = "_count";
-  static final String AVERAGE = "_avg";
+
   static final Filter.Condition IS_SET = new Filter.Condition.Compare("_ne", Value.NULL);
 
   private static final String VERSION = "_version";
@@ -112,8 +112,8 @@ final class AggregatePlanner {
     return new Expression.Aggregated(context.nextSlot(), aggregate.function(), targets);
   }
 
-  private RowRange range(Aggregate.Target target) {
-    return context.semantics().range(target.page());
+  private static RowRange range(Aggregate.Target target) {
+    return RowRange.of(target.page());
   }
 
   private static @Nullable Expression commitValue(@Nullable String field) {
@@ -140,34 +140,7 @@ final class AggregatePlanner {
       var related = new PlanNode.Related(relation.get());
       return listed(aggregate, target, related, relation.get().target(), siblings);
     }
-    return elements(collection, aggregate, target);
-  }
-
-  /** Plans the group members that one target uses, before its limit. */
-  Pipeline membersTaken(
-      CollectionVersion collection, Aggregate aggregate, Aggregate.Target target) {
-    if (target.isOfAggregates()) {
-      return new Pipeline(new PlanNode.GroupMembers());
-    }
-    return selects.taken(new PlanNode.GroupMembers(), collection, overSet(aggregate, target));
-  }
-
-  /**
-   * Adds a filter for set values to an average: unset values are removed before its limit applies,
-   * for all other functions after it.
-   */
-  private static Aggregate.Target overSet(Aggregate aggregate, Aggregate.Target target) {
-    if (target.field() == null || !aggregate.function().equals(AVERAGE)) {
-      return target;
-    }
-    Filter isSet = new Filter.OnField(target.field(), List.of(), IS_SET);
-    return new Aggregate.Target(
-        target.host(),
-        target.field(),
-        target.filter() == null ? isSet : new Filter.And(List.of(target.filter(), isSet)),
-        target.elementFilter(),
-        target.writtenOrder(),
-        target.page());
+    return elements(collection, target);
   }
 
   private AggregateTarget rows(
@@ -203,8 +176,7 @@ final class AggregatePlanner {
         !isExtreme
             && value != null
             && (value.valueKind() == FieldKind.FLOAT64 || value.valueKind() == FieldKind.FLOAT32);
-    return new AggregateTarget.Rows(
-        selects.rows(leaf, collection, overSet(aggregate, target), isRounded), value);
+    return new AggregateTarget.Rows(selects.rows(leaf, collection, target, isRounded), value);
   }
 
   /** Plans a target over related documents or group members: a field, or an inner aggregate. */
@@ -225,8 +197,7 @@ final class AggregatePlanner {
         context.rewrite(rows.rows()), aliases.get(inner.aggregate().responseName()));
   }
 
-  private AggregateTarget elements(
-      CollectionVersion collection, Aggregate aggregate, Aggregate.Target target) {
+  private AggregateTarget elements(CollectionVersion collection, Aggregate.Target target) {
     CollectionField field =
         collection.field(target.host()).orElseThrow(() -> FieldResolver.notFound(target.host()));
     if (!(field.kind() instanceof SchemaFieldKind.Scalar scalar)
@@ -247,11 +218,6 @@ final class AggregatePlanner {
     }
     RowRange range = range(target);
     return new AggregateTarget.Elements(
-        collection.indexOf(target.host()),
-        test,
-        sorting,
-        aggregate.function().equals(AVERAGE),
-        range.offset(),
-        range.limit());
+        collection.indexOf(target.host()), test, sorting, range.offset(), range.limit());
   }
 }

@@ -71,13 +71,7 @@ public sealed interface AggregateTarget {
    *
    * @param limit maximum number of matching elements, counted from the offset
    */
-  record Elements(
-      int fieldIndex,
-      ValueTest filter,
-      Sorting sorting,
-      boolean isNullLeftOut,
-      long offset,
-      long limit)
+  record Elements(int fieldIndex, ValueTest filter, Sorting sorting, long offset, long limit)
       implements AggregateTarget {
     /** The order of the elements before offset and limit apply. */
     public enum Sorting {

@@ -85,11 +85,9 @@ final class CommitPlanner {
             new PlanNode.MemberUse(
                 MEMBERS_SLOT, RowSelection.of(new PlanNode.GroupMembers()), null));
       }
-      pipeline = new Pipeline(new PlanNode.Group(leaf, keys, uses, null, false, true, 0));
+      pipeline = new Pipeline(new PlanNode.Group(leaf, keys, uses, false, true, 0));
     }
-    pipeline
-        .sort(sortKeys(select.order(), aliases))
-        .limit(context.semantics().range(select.page()));
+    pipeline.sort(sortKeys(select.order(), aliases)).limit(RowRange.of(select.page()));
     return new SelectPlan(context.rewrite(pipeline.rows()), outputs(select.selections(), aliases));
   }
 

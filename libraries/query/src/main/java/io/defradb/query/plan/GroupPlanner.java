@@ -1,7 +1,6 @@
 package io.defradb.query.plan;
 
 import io.defradb.document.FieldKind;
-import io.defradb.request.Aggregate;
 import io.defradb.request.Filter;
 import io.defradb.request.Select;
 import io.defradb.request.Selection;
@@ -60,11 +59,7 @@ final class GroupPlanner {
             || (ofGroups != null && !ofGroups.leaves().allMatch(FilterSplit::isNamingAlias))
             || !sorted.stream()
                 .allMatch(it -> it instanceof Expression.Aggregated || keys.contains(it.origin()));
-    RowSelection deciding =
-        context.semantics().areGroupsSelectedTogether() && !isSortedAfter
-            ? firstSelection(collection, select.selections())
-            : null;
-    return new PlanNode.Group(source, keys, uses, deciding, isSortedAfter, isLastMemberUsed, 0);
+    return new PlanNode.Group(source, keys, uses, isSortedAfter, isLastMemberUsed, 0);
   }
 
   private List<Expression> keys(CollectionVersion collection, Select select) {
@@ -102,30 +97,6 @@ final class GroupPlanner {
     return uses;
   }
 
-  /**
-   * Returns the members of the first {@code _group}, or else of the first aggregate, without a
-   * limit.
-   */
-  private @Nullable RowSelection firstSelection(
-      CollectionVersion collection, List<Selection> selections) {
-    for (Selection selection : selections) {
-      if (selection instanceof Select inner && Grouping.isGroup(inner)) {
-        return listed(collection, inner).members().limitedTo(RowRange.ALL);
-      }
-    }
-    for (Selection selection : selections) {
-      if (selection instanceof Aggregate aggregate) {
-        for (Aggregate.Target target : aggregate.targets()) {
-          if (target.host().equals(Select.GROUP)) {
-            return RowSelection.of(
-                selects.aggregates().membersTaken(collection, aggregate, target).rows());
-          }
-        }
-      }
-    }
-    return null;
-  }
-
   private PlanNode.MemberUse listed(CollectionVersion collection, Select select) {
     PlanNode.MemberUse use = listed.get(select);
     if (use == null) {
@@ -134,7 +105,7 @@ final class GroupPlanner {
       Pipeline members =
           selects
               .unlimited(leaf, collection, select, selects.aliases(collection, select.selections()))
-              .limit(context.semantics().range(select.page()));
+              .limit(RowRange.of(select.page()));
       use = new PlanNode.MemberUse(context.nextSlot(), RowSelection.of(members.rows()), null);
       listed.put(select, use);
     }

@@ -344,8 +344,6 @@ public sealed interface PlanNode {
    * its last member.
    *
    * @param uses all that the groups keep of their members
-   * @param deciding selects from the members of all groups. Its rows and those of the source
-   *     alternate, and a group's first row sets its position
    * @param isSortedAfter whether a sort without ties follows, so that any order will do
    * @param isLastMemberUsed whether later steps may read fields other than the keys
    * @param groupsMax the source is read until this many groups have begun; 0: to its end
@@ -354,18 +352,17 @@ public sealed interface PlanNode {
       PlanNode source,
       List<Expression> keys,
       List<MemberUse> uses,
-      @Nullable RowSelection deciding,
       boolean isSortedAfter,
       boolean isLastMemberUsed,
       long groupsMax)
       implements PlanNode {
     public Group over(PlanNode other) {
-      return new Group(other, keys, uses, deciding, isSortedAfter, isLastMemberUsed, groupsMax);
+      return new Group(other, keys, uses, isSortedAfter, isLastMemberUsed, groupsMax);
     }
 
     /** Returns a copy for a source that has the order of the groups, of which some are wanted. */
     public Group endingAt(long groups) {
-      return new Group(source, keys, uses, null, true, isLastMemberUsed, groups);
+      return new Group(source, keys, uses, true, isLastMemberUsed, groups);
     }
 
     /** Returns whether the members of a group are grouped again. */

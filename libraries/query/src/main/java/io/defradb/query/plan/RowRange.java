@@ -1,5 +1,10 @@
 package io.defradb.query.plan;
 
+import java.util.Objects;
+import io.defradb.request.Page;
+import io.defradb.error.ErrorCode;
+import io.defradb.error.DefraException;
+
 /**
  * The offset and limit that a query plan applies to its rows for pagination.
  *
@@ -9,6 +14,24 @@ package io.defradb.query.plan;
 public record RowRange(long offset, long limit) {
   public static final RowRange ALL = new RowRange(0, Long.MAX_VALUE);
   public static final RowRange FIRST = new RowRange(0, 1);
+
+  /**
+   * Returns the rows that a limit and an offset select.
+   *
+   * @throws DefraException INVALID_REQUEST if either is negative
+   */
+  public static RowRange of(Page page) {
+    long offset = Objects.requireNonNullElse(page.offset(), 0L);
+    long limit = Objects.requireNonNullElse(page.limit(), Long.MAX_VALUE);
+    if (offset < 0 || limit < 0) {
+      throw new DefraException(
+          ErrorCode.INVALID_REQUEST,
+          "limit and offset must not be negative: leave them out to select all rows",
+          offset < 0 ? "Offset" : "Limit",
+          offset < 0 ? offset : limit);
+    }
+    return new RowRange(limit == 0 ? 0 : offset, limit);
+  }
 
   /** Returns whether no row is left out. */
   public boolean isAll() {

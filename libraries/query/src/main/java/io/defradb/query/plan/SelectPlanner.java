@@ -1,5 +1,7 @@
 package io.defradb.query.plan;
 
+import io.defradb.error.ErrorCode;
+import io.defradb.error.DefraException;
 import io.defradb.document.DocId;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
@@ -37,7 +39,7 @@ final class SelectPlanner {
   private final GroupPlanner groups;
   private final CommitPlanner commits;
   private final OutputPlanner outputs;
-  private final Semantics semantics;
+
   private final RowOrder rowOrder;
   private final SortKeys sortKeys;
 
@@ -54,7 +56,7 @@ final class SelectPlanner {
   SelectPlanner(PlanContext context) {
     this.context = context;
     this.fieldResolver = new FieldResolver(context.relations());
-    this.semantics = context.semantics();
+
     this.conditions =
         new ConditionPlanner(
             context,
@@ -68,10 +70,12 @@ final class SelectPlanner {
     this.commits = new CommitPlanner(context, aggregates);
     this.outputs = new OutputPlanner(context, this);
     this.rowOrder =
-        semantics.order(
-            context.relations(),
-            fieldResolver,
-            (collection, filter) -> conditions.of(collection, filter, Map.of()));
+        context
+            .semantics()
+            .order(
+                context.relations(),
+                fieldResolver,
+                (collection, filter) -> conditions.of(collection, filter, Map.of()));
   }
 
   FieldResolver fields() {
@@ -93,7 +97,12 @@ final class SelectPlanner {
   /** Plans a top-level selection. */
   SelectPlan top(Select select) {
     CollectionVersion collection = context.collection(select.collection());
-    if (select.cid() != null && !collection.isView()) {
+    if (select.cid() != null) {
+      if (collection.isView()) {
+        throw new DefraException(
+            ErrorCode.INVALID_REQUEST,
+            "a view has no commits: use cid on the collection that it reads");
+      }
       return over(
           new PlanNode.AsOf(collection, select.cid(), select.docIds(), select.isDeletedShown()),
           collection,
@@ -135,7 +144,7 @@ final class SelectPlanner {
 
     Pipeline all = unlimited(leaf, collection, select, aliases);
     return new SelectPlan(
-        context.rewrite(all.limit(semantics.range(select.page())).rows()),
+        context.rewrite(all.limit(RowRange.of(select.page())).rows()),
         outputs.of(collection, select.selections(), aliases));
   }
 
@@ -315,7 +324,7 @@ final class SelectPlanner {
         new Pipeline(leaf)
             .filter(condition(collection, target.filter(), Map.of()))
             .sort(isRounded || target.page().isGiven() ? joined(keys, ties) : List.of())
-            .limit(semantics.range(target.page()))
+            .limit(RowRange.of(target.page()))
             .rows());
   }
 
@@ -331,7 +340,11 @@ final class SelectPlanner {
     Grouping.check(null, mutation.selections());
     Map<String, Expression> aliases = aliases(collection, mutation.selections());
     List<Output> shownOutputs = outputs.of(collection, mutation.selections(), aliases);
-    RowRange commits = semantics.returnedCommits(mutation);
+    // An update shows only its own commit, so that its cost does not grow with the history.
+    RowRange commits =
+        mutation instanceof Mutation.Update || mutation instanceof Mutation.Upsert
+            ? RowRange.FIRST
+            : RowRange.ALL;
     List<Output> limitedOutputs = new ArrayList<>(shownOutputs.size());
     for (Output output : shownOutputs) {
       limitedOutputs.add(limited(output, mutation.selections(), commits));

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A query optimizer rule that replaces a collection scan with an index lookup when the filter
  * requires one value of an indexed field. It applies to scans of live documents; the filter stays
- * above the lookup. A single-field index returns equal values by DocID, as a scan does. DateTimes
- * are excluded: they are equal by instant, index entries by bytes.
+ * above the lookup. A single-field index returns equal values by DocID, as a scan does. Times and
+ * floats are left to the ranges of an index.
  */
 final class IndexEqualityRule implements PlanRule {
   @Override

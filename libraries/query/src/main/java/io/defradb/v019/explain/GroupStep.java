@@ -142,7 +142,7 @@ final class GroupStep extends UnaryStep {
       long matching = key == null ? rows.count() : rows.map(key).distinct().count();
       long after = Math.max(matching - LimitStep.offset(page), 0);
       hiddenBefore += matching - after;
-      hiddenAfter += limit == 0 ? 0 : Math.max(after - limit, 0);
+      hiddenAfter += Math.max(after - limit, 0);
     }
   }
 

@@ -7,7 +7,7 @@ import java.util.Objects;
 /**
  * Imitates the Go implementation's {@code limitNode}, the query plan operator for pagination, only
  * to produce GraphQL {@code @explain} output. It skips {@code offset} rows and returns the next
- * {@code limit} rows. A limit of 0 means unlimited.
+ * {@code limit} rows.
  */
 final class LimitStep extends UnaryStep {
   private final long offset;
@@ -25,15 +25,15 @@ final class LimitStep extends UnaryStep {
     return Objects.requireNonNullElse(page.offset(), 0L);
   }
 
-  /** Returns the maximum number of rows; 0 for all. */
+  /** Returns the maximum number of rows. */
   static long limit(Page page) {
-    return Objects.requireNonNullElse(page.limit(), 0L);
+    return Objects.requireNonNullElse(page.limit(), Long.MAX_VALUE);
   }
 
   private static Value written(Page page) {
 
     ExplainJsonBuilder written = ExplainJsonBuilder.of(page);
-    return (limit(page) == 0 ? written.with("limit", Value.NULL) : written).done();
+    return (page.limit() == null ? written.with("limit", Value.NULL) : written).done();
   }
 
   @Override
@@ -44,7 +44,7 @@ final class LimitStep extends UnaryStep {
 
   @Override
   boolean advance() {
-    if (limit != 0 && rows >= limit + offset) {
+    if (limit == 0 || rows - offset >= limit) {
       return false;
     }
     do {

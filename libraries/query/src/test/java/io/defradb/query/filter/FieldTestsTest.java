@@ -37,20 +37,12 @@ class FieldTestsTest {
     "30,_gt,25,true",
     "25,_gt,25,false",
     "null,_gt,25,false",
-    "30,_gt,null,true",
-    "null,_gt,null,false",
     "25,_ge,25,true",
     "null,_ge,25,false",
-    "30,_ge,null,true",
-    "null,_ge,null,true",
     "5,_lt,30,true",
     "null,_lt,30,false",
-    "5,_lt,null,false",
-    "null,_lt,null,false",
     "25,_le,25,true",
     "null,_le,30,false",
-    "5,_le,null,false",
-    "null,_le,null,true",
   })
   void givenNulls_whenCompared_thenTheyFollowTheRules(
       String value, String operator, String operand, boolean isMatch) {

@@ -61,7 +61,7 @@ final class Churning {
               "mutation { create_" + COLLECTION + "(input: [" + documents + "]) { _docID } }");
           number += BATCH;
         }
-        connection.graphql("mutation { delete_" + COLLECTION + "(filter: {}) { _docID } }");
+        connection.graphql("mutation { delete_" + COLLECTION + " { _docID } }");
       } while (System.nanoTime() < end);
     }
     return number;

@@ -61,7 +61,7 @@ class SourceFieldsSystemTest {
       assertThat(topic.read(1, PATIENCE).get(0).after().path("name").asText())
           .as("the SHA-256 of abc, from FIPS 180")
           .isEqualTo("ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad");
-      mutate("delete", "filter: {}");
+      mutate("delete", "filter: {_docID: {_ne: null}}");
 
       List<Topic.Event> events = topic.read(3, PATIENCE);
       assertThat(events)

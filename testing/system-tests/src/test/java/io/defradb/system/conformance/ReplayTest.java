@@ -25,8 +25,9 @@ import org.junit.jupiter.api.io.TempDir;
  * minutes on an idle machine, and more than ten on a slow one that runs other tests.
  *
  * <p>{@code src/test/conformance/floors.txt} contains the minimum number of passing exchanges for
- * each package; raise it when more pass. {@code differences.txt} names the exchanges that may fail;
- * docs/reference/differences.md gives the reasons.
+ * each package; raise it when more pass. {@code differences.txt} and the query module's {@code
+ * corrected-recordings.txt} name the exchanges that may fail; docs/reference/differences.md gives
+ * the reasons.
  */
 @Tag("long")
 class ReplayTest {
@@ -34,6 +35,8 @@ class ReplayTest {
       Path.of(System.getProperty("defradb.home", "../..")).toAbsolutePath().normalize();
   private static final Path REPLAY = HOME.resolve("../shared/conformance/replay.py").normalize();
   private static final Path EXPECTED = HOME.resolve("testing/system-tests/src/test/conformance");
+  private static final Path CORRECTED =
+      HOME.resolve("libraries/query/src/test/resources/golden/corrected-recordings.txt");
   private static final String PACKAGES = "^(?!net/)(?!.*(P2P|Peer))";
   private static final int MINUTES_MAX = 25;
   private static final int WORKERS = 2;
@@ -57,11 +60,12 @@ class ReplayTest {
         differing.add(name + ": " + row.get("reason").asText());
       }
     }
-    List<String> named = lines("differences.txt");
+    List<String> named = new ArrayList<>(lines(EXPECTED.resolve("differences.txt")));
+    named.addAll(lines(CORRECTED));
     assertThat(differing)
         .as("what differs from the reference without being named")
         .allMatch(it -> named.stream().anyMatch(it::contains));
-    for (String line : lines("floors.txt")) {
+    for (String line : lines(EXPECTED.resolve("floors.txt"))) {
       String[] floor = line.split(" ");
       assertThat(passed.getOrDefault(floor[0], 0))
           .as("exchanges of %s answered the same", floor[0])
@@ -95,7 +99,7 @@ class ReplayTest {
   private JsonNode replay(String filter) throws Exception {
     Path report = folder.resolve("report.json");
     Path log = folder.resolve("log.txt");
-    Process process =
+    ProcessBuilder command =
         new ProcessBuilder(
                 "python3",
                 REPLAY.toString(),
@@ -108,8 +112,10 @@ class ReplayTest {
                 "--report",
                 report.toString())
             .redirectErrorStream(true)
-            .redirectOutput(log.toFile())
-            .start();
+            .redirectOutput(log.toFile());
+    // The recordings create documents of protected types without an identity.
+    command.environment().put("DEFRA_ACP_DOCUMENT_ALLOW_PUBLIC", "true");
+    Process process = command.start();
     boolean isDone = process.waitFor(MINUTES_MAX, TimeUnit.MINUTES);
     process.destroy();
     assertThat(isDone).as("the replay ended:\n" + Files.readString(log)).isTrue();
@@ -124,8 +130,8 @@ class ReplayTest {
             .anyMatch(it -> Files.isExecutable(Path.of(it, "python3")));
   }
 
-  private static List<String> lines(String file) throws IOException {
-    return Files.readAllLines(EXPECTED.resolve(file)).stream()
+  private static List<String> lines(Path file) throws IOException {
+    return Files.readAllLines(file).stream()
         .filter(line -> !line.isBlank() && !line.startsWith("#"))
         .toList();
   }
