@@ -196,9 +196,7 @@ class AliasFiltersTest {
       value = {
         "{_alias:{v:{height:{_gt:2}}}}          | title v:_version{height}          | Bays",
         "{_alias:{v:{h:{_gt:2}}}}               | title v:_version{h:height}        | Bays",
-        "{_alias:{v:{height:{_gt:2},_or:null}}} | title v:_version{height}          | Bays",
-        "{_not:{_alias:{v:{height:{_gt:2},_or:null}}}} | title v:_version{height} | Alps Cliffs"
-            + " Dunes",
+        "{_not:{_alias:{v:{height:{_gt:2}}}}} | title v:_version{height} | Alps Cliffs" + " Dunes",
         "{_alias:{w:{n:{_eq:'Bob'}}}}           | title w:author{n:name}            | Cliffs",
         "{author:{_alias:{n:{_eq:'Bob'}}}}      | title author{n:name}              | Cliffs",
         "{_alias:{w:{c:{_eq:1}}}}               | title w:author{c:_count(books:{})} | Cliffs",
@@ -272,25 +270,21 @@ class AliasFiltersTest {
         "{_not:{_alias:{r:{_lt:4},_or:null}}}",
         "{_not:{_alias:'x'}}",
         "{_not:{_alias:null}}",
+        "{_alias:'x'}",
+        "{_alias:null}",
+        "{_alias:[{r:{_lt:5}}]}",
+        "{_alias:{_or:['x']}}",
         "{_not:{author:{_alias:[{n:{_eq:'Bob'}}]}}}"
       })
-  void givenNoObjectOfConditionsOnAliases_whenNegated_thenItIsRefused(String filter)
+  void givenNoObjectOfConditionsOnAliases_whenDeleting_thenItIsRefused(String filter)
       throws Exception {
     assertThat(answer("mutation{delete_Book(filter:" + filter + "){r:rating}}"))
-        .contains("must be an object");
+        .containsAnyOf("must be an object", "has an empty condition");
     String body = "{'filter':" + filter.replaceAll("(\\w+):", "'$1':") + "}";
     assertThat(
             sendRequest(node, "DELETE", "/api/v0/collections/Book", body.replace('\'', '"')).body())
-        .containsAnyOf("must be an object", "a condition of the filter is empty");
+        .containsAnyOf("must be an object", "has an empty condition");
     assertThat(answer("{_count(Book:{})}")).isEqualTo("{'data':{'_count':4}}");
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"'x'", "null", "[{r:{_lt:5}}]", "{_or:['x']}"})
-  void givenNoObjectOfConditionsOnAliases_whenDocumentsAreDeleted_thenNoneIs(String condition)
-      throws Exception {
-    assertThat(answer("mutation{delete_Book(filter:{_alias:" + condition + "}){r:rating}}"))
-        .isEqualTo("{'data':{'delete_Book':[]}}");
   }
 
   @ParameterizedTest

@@ -209,10 +209,6 @@ class ForgottenVariablesTest {
             + " 2",
         "              | filter: {name: null}                 | {}                               |"
             + " 2",
-        "              | filter: {}                           | {}                               |"
-            + " 3",
-        "              | filter: null                         | {}                               |"
-            + " 3",
         "              | docID: []                            | {}                               |"
             + " 0",
         "$v: [ID!]    | docID: $v                            | {'v': []}                        |"
@@ -225,7 +221,6 @@ class ForgottenVariablesTest {
             + " 2",
         "$v: TFilterArg | filter: $v                         | {'v': {'name': null}}            |"
             + " 2",
-        "$v: TFilterArg | filter: $v            | {'v': {'n': {'_eq': 1}, '_and': null}} | 1",
         "$v: TFilterArg | filter: $v                         | {'v': {'n': {'_in': [1, null]}}} |"
             + " 1",
         "$v: JSON     | filter: {j: {_ne: $v}}               | {'v': {}}                        |"

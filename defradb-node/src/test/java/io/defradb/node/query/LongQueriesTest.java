@@ -173,10 +173,14 @@ class LongQueriesTest {
     start(Duration.ofNanos(1));
     String path = "/api/v0/collections/P";
     assertThat(
-            sendRequest(node, "PATCH", path, "{\"filter\":{},\"updater\":\"{\\\"n\\\":-1}\"}")
+            sendRequest(
+                    node,
+                    "PATCH",
+                    path,
+                    "{\"filter\":{\"_docID\":{\"_ne\":null}},\"updater\":\"{\\\"n\\\":-1}\"}")
                 .body())
         .contains("the mutation took too long");
-    assertThat(sendRequest(node, "DELETE", path, "{\"filter\":{}}").body())
+    assertThat(sendRequest(node, "DELETE", path, "{\"filter\":{\"_docID\":{\"_ne\":null}}}").body())
         .contains("the mutation took too long");
     assertThat(sendRequest(node, "GET", path, "").body().split("docID")).hasSize(DOCUMENTS + 2);
   }

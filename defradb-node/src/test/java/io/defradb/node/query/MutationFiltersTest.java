@@ -43,12 +43,12 @@ class MutationFiltersTest {
 
   @ParameterizedTest
   @CsvSource({
-    "_or: [],                   n",
-    "_or: [],                   c: _count(l: {})",
-    "_or: [],                   b {m}",
-    "_not: {},                  c: _count(l: {})",
-    "'_or: [], n: {_gt: 0}',    c: _count(l: {})",
-    "'_and: [{_or: []}]',       c: _count(l: {})"
+    "_docID: {_in: []},                   n",
+    "_docID: {_in: []},                   c: _count(l: {})",
+    "_docID: {_in: []},                   b {m}",
+    "_not: {_docID: {_nin: []}},                  c: _count(l: {})",
+    "'_docID: {_in: []}, n: {_gt: 0}',    c: _count(l: {})",
+    "'_and: [{_docID: {_in: []}}]',       c: _count(l: {})"
   })
   void givenAFilterThatNothingPasses_whenDocumentsAreChanged_thenNoneIs(
       String filter, String answer) throws Exception {
@@ -84,9 +84,9 @@ class MutationFiltersTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "{'b': {'m': {'_eq': 1}}, '_or': []}",
-        "'{b: {m: {_eq: 1}}, _or: []}'",
-        "'{b: {m: {_eq: 1}}, _not: {}}'"
+        "{'b': {'m': {'_eq': 1}}, '_docID': {'_in': []}}",
+        "'{b: {m: {_eq: 1}}, _docID: {_in: []}}'",
+        "'{b: {m: {_eq: 1}}, _not: {_docID: {_nin: []}}}'"
       })
   void givenAFilterThatNothingPasses_whenSentByRest_thenNothingChanges(String filter)
       throws Exception {
@@ -100,24 +100,22 @@ class MutationFiltersTest {
         .isEqualTo("{\"data\":{\"A\":[{\"n\":1},{\"n\":2},{\"n\":3}]}}");
   }
 
-  /** Null has no effect there, like in every other list of conditions. */
   @ParameterizedTest
   @ValueSource(strings = {"_or", "_and"})
-  void givenANullListOfConditionsOnJson_whenNegated_thenTheConditionsBesideItCount(String list)
-      throws Exception {
+  void givenANullListOfConditionsOnJson_whenNegated_thenItIsRejected(String list) throws Exception {
     graphql(node, "mutation {create_A(input: {n: 3, j: {a: 1}}) {n}}");
     String filter = "{_not: {j: {a: {_eq: 1}, " + list + ": null}}, n: {_eq: 3}}";
     String json = filter.replaceAll("(\\w+):", "\"$1\":");
     assertThat(graphql(node, "mutation {delete_A(filter: " + filter + ") {n}}"))
-        .isEqualTo("{\"data\":{\"delete_A\":[]}}");
+        .contains("has an empty condition");
     String request = "\"mutation($f: AFilterArg) {delete_A(filter: $f) {n}}\"";
     String body = "{\"query\":" + request + ",\"variables\":{\"f\":" + json + "}}";
-    assertThat(sendRequest(node, "POST", "/api/v0/graphql", body).body().strip())
-        .isEqualTo("{\"data\":{\"delete_A\":[]}}");
+    assertThat(sendRequest(node, "POST", "/api/v0/graphql", body).body())
+        .contains("has an empty condition");
     assertThat(
             sendRequest(node, "DELETE", "/api/v0/collections/A", "{\"filter\":" + json + "}")
                 .body())
-        .contains("\"Count\":0");
+        .contains("has an empty condition");
   }
 
   private String createB() throws Exception {

@@ -312,7 +312,7 @@ class MigrationTest {
     var there = new MigrationWorkload(address(old), 0);
     there.send("POST", "/schema", "type Note {text: String n: Int @crdt(type: pncounter)}");
     there.send("POST", "/collections/Note", "{\"text\":\"x\",\"n\":1}");
-    String update = "mutation{update_Note(filter:{},input:{text:\"%s\",n:10}){_docID}}";
+    String update = "mutation{update_Note(input:{text:\"%s\",n:10}){_docID}}";
     Path folder = root.resolve("other");
     try (DefraNode other = DefraNode.start(TestNodes.networked(folder, List.of()))) {
       MigrationRun.of(address(old), address(other));

@@ -84,7 +84,7 @@ class ReferenceWaysTest {
                 .body())
         .contains("unknown crdt. Type: none");
     String change =
-        ("{'filter':{},'updater':'{^t^:^x^,^_docID^:^" + PARIS + "^}'}")
+        ("{'filter':{'_docID':{'_ne':null}},'updater':'{^t^:^x^,^_docID^:^" + PARIS + "^}'}")
             .replace("'", "\"")
             .replace("^", "\\\"");
     assertThat(sendRequest(node, "PATCH", "/api/v0/collections/B", change).body())
@@ -110,19 +110,6 @@ class ReferenceWaysTest {
   }
 
   @Test
-  void givenNullWhereAListOrPatternIsWanted_whenAValueIsTested_thenItIsRefused() throws Exception {
-    String text = "unexpected type. Property: condition, Actual: \\u003cnil\\u003e";
-    for (String operator : List.of("_in", "_nin", "_like", "_nlike", "_ilike", "_nilike")) {
-      assertThat(refusal("{A(filter:{s:{" + operator + ":null}}){n}}")).contains(text);
-      assertThat(data("{P(filter:{n:{_in:null}}){n}}")).isEqualTo("{'P':[]}");
-    }
-    assertThat(data("query @explain(type: execute){A(filter:{n:{_in:null}}){n}}"))
-        .contains("'executionErrors':['failure at plan execution count: 1','unexpected type")
-        .contains("'executionSuccess':false,'planExecutions':1");
-    assertThat(data("{A(filter:{l:{_any:null}}){n}}")).isEqualTo("{'A':[]}");
-  }
-
-  @Test
   void givenFieldsThatAreNoKeys_whenGrouped_thenEachIsNamed() throws Exception {
     String each = "cannot select a non-group-by field at group-level. Field: ";
     for (String directive : List.of("", " @explain", " @explain(type: execute)")) {
@@ -143,8 +130,7 @@ class ReferenceWaysTest {
     assertThat(ofDocument).contains("bafy");
     assertThat(data("{commits(docID:'" + ROME + "',fieldName:null){cid}}")).isEqualTo(ofDocument);
     assertThat(data("{commits(docID:'" + ROME + "',fieldName:''){cid}}")).isEqualTo(ofDocument);
-    assertThat(data("{commits(docID:'" + ROME + "',depth:-1){cid}}"))
-        .isEqualTo(data("{commits(docID:'" + ROME + "'){cid}}"));
+    assertThat(refusal("{commits(depth:-1){cid}}")).contains("depth must not be negative");
   }
 
   @Test
@@ -320,10 +306,6 @@ class ReferenceWaysTest {
     assertThat(data("query @explain{A(filter:{n:null}){n}}")).contains("'filter':{'n':null}");
     assertThat(data("query @explain{A(filter:{n:{_eq:null}}){n}}"))
         .contains("'filter':{'n':{'_eq':null}}");
-    assertThat(data("query @explain{A(filter:{_not:{l:{_any:null}}}){n}}"))
-        .contains("'filter':{'_not':{'l':{'_any':null}}}");
-    assertThat(data("query @explain{A(filter:{_not:null,n:{_gt:1}}){n}}"))
-        .contains("'filter':{'n':{'_gt':1}}");
     assertThat(data("{A(filter:{d:null}){n}}")).isEqualTo("{'A':[]}");
   }
 
@@ -408,17 +390,15 @@ class ReferenceWaysTest {
   }
 
   @Test
-  void givenAnEmptyFilterOfASingleRelation_whenNothingIsRelated_thenItHolds() throws Exception {
+  void givenAFilterThatUnsetValuesPass_whenNothingIsRelated_thenItHolds() throws Exception {
     data("mutation{create_A(input:{n:5}){n}}");
-    assertThat(data("{_count(A:{filter:{b:{}}})}")).isEqualTo("{'_count':5}");
+    assertThat(data("{_count(A:{filter:{b:{m:{_ne:99}}}})}")).isEqualTo("{'_count':5}");
     assertThat(data("{A(filter:{b:null}){n}}")).isEqualTo("{'A':[{'n':5}]}");
   }
 
   @Test
   void givenEmptyConditions_whenExplainedBesideWhatIsJoinedOrComputed_thenTheyAreGone()
       throws Exception {
-    assertThat(data("query @explain {A(filter:{_and:[{},{n:{_gt:0}}]}){n b{m}}}"))
-        .contains("'filter':{'_and':[{'n':{'_gt':0}}]}");
     assertThat(data("query @explain {A(filter:{_or:[]}){n c:_count(l:{})}}"))
         .contains("'collectionName':'A','filter':{},");
   }

@@ -242,7 +242,7 @@ class SameAnswersTest {
     answer("mutation{create_A(input:{key:1, s:'x', f:true}){key}}");
     answer("mutation{update_A(input:{}){key}}");
     answer("mutation{update_A{key}}");
-    answer("mutation{upsert_A(filter:{}, create:{key:3}, update:{}){key}}");
+    answer("mutation{upsert_A(filter:{key:{_eq:1}}, create:{key:3}, update:{}){key}}");
     assertThat(answer("{A{_version{height links{name}}}}"))
         .startsWith(
             "{'data':{'A':[{'_version':[{'height':4,'links':[{'name':'_head'}]},"
@@ -291,7 +291,7 @@ class SameAnswersTest {
             "{'data':{'commits':[{'_group':[{'fieldName':'n'},{'fieldName':'_C'}],"
                 + "'fieldName':'_C','height':1}]}}");
     assertThat(answer("{commits(fieldName:'n', depth:0){height}}"))
-        .isEqualTo("{'data':{'commits':[{'height':1}]}}");
+        .isEqualTo("{'data':{'commits':[]}}");
   }
 
   @Test
@@ -305,17 +305,17 @@ class SameAnswersTest {
   }
 
   @Test
-  void givenALimitOfZeroOrAnOffsetAlone_whenArraysAndGroupsAreCounted_thenThereIsNoLimit()
+  void givenALimitOfZeroOrAnOffsetAlone_whenArraysAndGroupsAreCounted_thenNothingOrTheRestCounts()
       throws Exception {
     schema("type T {n: Int s: String l: [Int]}");
     answer("mutation{create_T(input:[{n:1, s:'x', l:[1,2,3]}, {n:2, s:'x', l:[4]}]){n}}");
     assertThat(answer("{T(filter:{n:{_eq:1}}){_count(l:{limit:0}) _sum(l:{offset:1})}}"))
-        .isEqualTo("{'data':{'T':[{'_count':3,'_sum':5}]}}");
+        .isEqualTo("{'data':{'T':[{'_count':0,'_sum':5}]}}");
     assertThat(answer("{T(groupBy:[s]){_group(offset:1,order:{n:ASC}){n}}}"))
         .isEqualTo("{'data':{'T':[{'_group':[{'n':2}]}]}}");
     assertThat(answer("{T(groupBy:[s]){_sum(_group:{field:n, limit:0})}}"))
-        .isEqualTo("{'data':{'T':[{'_sum':3}]}}");
-    assertThat(answer("{_sum(T:{field:n, limit:0})}")).isEqualTo("{'data':{'_sum':3}}");
+        .isEqualTo("{'data':{'T':[{'_sum':0}]}}");
+    assertThat(answer("{_sum(T:{field:n, limit:0})}")).isEqualTo("{'data':{'_sum':0}}");
   }
 
   @Test

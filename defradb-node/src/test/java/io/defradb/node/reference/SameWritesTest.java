@@ -76,7 +76,7 @@ class SameWritesTest {
     assertThat(
             graphql(
                 node,
-                "mutation {update_A(filter: {_or: [{}, {b_id: {_eq: null}}]}, input: {n: 7}) {n}}"))
+                "mutation {update_A(filter: {_or: [{n: {_ne: 0}}, {b_id: {_eq: null}}]}, input: {n: 7}) {n}}"))
         .isEqualTo("{\"data\":{\"update_A\":[{\"n\":7},{\"n\":7},{\"n\":7}]}}");
     assertThat(
             graphql(node, "mutation {delete_A(" + related + ") {n b(filter: {m: {_eq: 1}}) {m}}}"))

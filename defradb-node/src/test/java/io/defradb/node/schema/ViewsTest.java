@@ -82,6 +82,31 @@ class ViewsTest {
   }
 
   @Test
+  void givenAViewWithoutADirective_whenDocumentsChange_thenItIsCurrentAlsoAfterARefresh()
+      throws Exception {
+    add("Book {title}", "type Title {title: String}");
+    assertThat(data("{_count(Title:{})}")).isEqualTo("{'_count':3}");
+
+    refresh("Title");
+    data("mutation{delete_Book{title}}");
+
+    assertThat(data("{Title{title}}")).isEqualTo("{'Title':[]}");
+  }
+
+  @Test
+  void givenAMaterializedView_whenQueried_thenItIsComputedUntilARefreshStoresItsRows()
+      throws Exception {
+    add("Book {title}", "type Title @materialized {title: String}");
+    assertThat(data("{_count(Title:{})}")).isEqualTo("{'_count':3}");
+
+    data("mutation{delete_Book{title}}");
+    refresh("Title");
+    data("mutation{create_Book(input:{title:'C'}){title}}");
+
+    assertThat(data("{Title{title}}")).isEqualTo("{'Title':[]}");
+  }
+
+  @Test
   void givenAView_whenQueriedLikeACollection_thenFiltersOrdersGroupsAndAggregatesHold()
       throws Exception {
     add(
@@ -118,7 +143,7 @@ class ViewsTest {
   @Test
   void givenRows_whenQueriedOrChangedByDocId_thenThereAreNone() throws Exception {
     add("Book {title}", "type Live @materialized(if: false) {title: String}");
-    add("Book {title}", "type Kept {title: String}");
+    add("Book {title}", "type Kept @materialized {title: String}");
     refresh("Kept");
     for (String view : List.of("Live", "Kept")) {
       assertThat(data("{" + view + "(docID:'bae-x'){title}}")).isEqualTo("{'" + view + "':[]}");

@@ -67,7 +67,11 @@ class DamagedStoreTest {
           List.of(
               sendRequest(node, "POST", "/api/v0/graphql", "{\"query\":\"{T{n}}\"}"),
               sendRequest(node, "POST", "/api/v0/backup/export", export),
-              sendRequest(node, "DELETE", "/api/v0/collections/T", "{\"filter\":\"{}\"}"))) {
+              sendRequest(
+                  node,
+                  "DELETE",
+                  "/api/v0/collections/T",
+                  "{\"filter\":\"{_docID: {_ne: null}}\"}"))) {
         assertThat(response.body()).contains("store is corrupt", ".sst", "\"code\":\"CORRUPT\"");
         assertThat(response.statusCode()).isEqualTo(500);
       }

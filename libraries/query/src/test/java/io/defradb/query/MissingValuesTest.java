@@ -129,6 +129,16 @@ class MissingValuesTest {
   }
 
   @Test
+  void givenNullForARelation_whenNegated_thenDocumentsWithARelatedOneMatch() {
+    String id = answer("{ A(limit: 1) {_docID} }").replaceAll(".*(bae-.{36}).*", "$1");
+    answer("mutation { create_B(input: [{x: 1, a: \"" + id + "\"}, {x: 2}]) {x} }");
+
+    assertThat(
+            answer("{ B(filter: {_not: {a: null}}) {x} _count(A: {filter: {_not: {bs: null}}}) }"))
+        .isEqualTo("{B:[{x:1}],_count:1}");
+  }
+
+  @Test
   void givenALimitOfZero_whenAnythingIsSelected_thenItHasNoRows() {
     assertThat(
             answer(
