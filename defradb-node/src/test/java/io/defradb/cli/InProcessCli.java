@@ -2,6 +2,7 @@ package io.defradb.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.defradb.cli.command.Console;
@@ -49,6 +50,10 @@ public record InProcessCli(Path folder, Map<String, String> variables) {
   }
 
   public Ran run(byte[] input, String words) {
+    return run(input, List.of(words.split(" ")));
+  }
+
+  public Ran run(byte[] input, List<String> words) {
     var out = new ByteArrayOutputStream();
     var err = new ByteArrayOutputStream();
     var console =
@@ -58,7 +63,7 @@ public record InProcessCli(Path folder, Map<String, String> variables) {
             new PrintStream(err, true, StandardCharsets.UTF_8),
             with("HOME", folder.toString()).variables,
             folder);
-    int exit = new Dispatcher(Main.root()).run(console, words.split(" "));
+    int exit = new Dispatcher(Main.root()).run(console, words.toArray(String[]::new));
     return new Ran(exit, out.toByteArray(), err.toString(StandardCharsets.UTF_8));
   }
 }

@@ -59,10 +59,11 @@ final class CollectionSnapshot implements Closeable {
     };
   }
 
-  /** Passes the documents to a visitor. Throws if the stream is truncated. */
-  void read(StoredRows.Visitor visitor, Notes notes) throws IOException {
+  /** Passes the documents to a visitor, and returns the last line. Throws if that is missing. */
+  @Nullable Object read(StoredRows.Visitor visitor, Notes notes) throws IOException {
     var lines = new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8));
-    for (Object line = next(lines); JsonInput.get(line, "end") == null; line = next(lines)) {
+    Object line = next(lines);
+    for (; JsonInput.get(line, "end") == null; line = next(lines)) {
       if (JsonInput.get(line, "document") instanceof Map<?, ?> document) {
         visitor.visit(new StoredRow(String.valueOf(JsonInput.get(line, "docID")), document));
         count++;
@@ -71,6 +72,7 @@ final class CollectionSnapshot implements Closeable {
         }
       }
     }
+    return line;
   }
 
   /** Returns the next line as JSON; {@code null} for a heartbeat. */

@@ -1,5 +1,6 @@
 package io.defradb.cli.client;
 
+import io.defradb.cli.cell.JsonInput;
 import io.defradb.cli.cell.ExtendedJsonWriter;
 import io.defradb.cli.cell.Field;
 import io.defradb.cli.cell.MongoTypes;
@@ -26,7 +27,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
+
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,6 +65,7 @@ final class ExportCommand {
             Flag.text("filter", "A filter in JSON"),
             Flag.text("format", "csv, ndjson or mongo; default: by the file's name, or ndjson"),
             Flag.on("gzip", "Compress the output; default for a name that ends with .gz"),
+            Flag.on("partial", "Accept that documents or values are hidden from you, or evicted"),
             Flag.text(
                 "relations",
                 "docid, or key for the other type's @key; default: docid, but an _id for mongo"),
@@ -85,6 +87,9 @@ final class ExportCommand {
     }
     List<Field> fields = fields(target);
     Map<String, String> parameters = new HashMap<>(Map.of("collections", name));
+    if (!call.isOn("partial")) {
+      parameters.put("omissions", "true");
+    }
     if (call.text("filter").isPresent()) {
       String filter = JsonBody.checkedObject(call.text("filter").get());
       parameters.put("filter", JsonBody.object().json(name, filter).toString());
@@ -102,8 +107,7 @@ final class ExportCommand {
       notes.print(
           "Warning: the file has no types of MongoDB, so a copy in another collection loses them; --format mongo keeps them.");
     }
-    List<String> hidable =
-        fields.stream().map(Field::name).filter(target.protectedFields()::contains).toList();
+
     try (var keys = new ExportedKeys(relatedByKey(node, target, fields, extended != null))) {
       keys.load(
           CollectionSnapshot.reader(node, "list of the keys of", notes),
@@ -113,7 +117,7 @@ final class ExportCommand {
             call.console(),
             flags.file(),
             isGzip,
-            out -> copy(snapshot, keys, hidable, sink(out, fields, format, extended)));
+            out -> copy(snapshot, keys, fields, sink(out, fields, format, extended)));
         keys.report(notes);
         notes.print(snapshot.count() + " documents are exported");
       } catch (IOException e) {
@@ -212,26 +216,30 @@ final class ExportCommand {
         notes);
   }
 
-  /** Writes the documents, and counts the nulls of the fields that could be hidden. */
+  /** Writes the documents. Throws if the node reports that the snapshot lacks a part of them. */
   private void copy(
-      CollectionSnapshot snapshot, ExportedKeys keys, List<String> hidable, RowSink sink)
+      CollectionSnapshot snapshot, ExportedKeys keys, List<Field> fields, RowSink sink)
       throws IOException {
-    Map<String, Long> nulls = new TreeMap<>();
-    snapshot.read(
-        stored -> {
-          Map<Object, @Nullable Object> document = keys.apply(stored);
-          document.put(Target.DOC_ID, stored.docId());
-          hidable.stream()
-              .filter(it -> document.get(it) == null)
-              .forEach(it -> nulls.merge(it, 1L, Long::sum));
-          sink.write(document);
-        },
-        notes);
+    Object end =
+        snapshot.read(
+            stored -> {
+              Map<Object, @Nullable Object> document = keys.apply(stored);
+              document.put(Target.DOC_ID, stored.docId());
+              sink.write(document);
+            },
+            notes);
+    if (Boolean.TRUE.equals(JsonInput.get(end, "lacksDocuments"))) {
+      throw new CommandException(
+          "the export is incomplete, because documents are hidden from you or evicted: give an --identity"
+              + " that may read all, or --partial to export the others");
+    }
+    for (Field field : fields) {
+      if (JsonInput.items(JsonInput.get(end, "hiddenFields")).contains(field.name())) {
+        throw new CommandException(
+            "values of %s are hidden from you: leave it out with --fields, or give --partial to export them as null"
+                .formatted(field.name()));
+      }
+    }
     sink.finish();
-    nulls.forEach((field, count) ->
-        notes.print(
-            ("Warning: %s is protected, and its empty values (%s) may be hidden from you;"
-                    + " --fields can leave it out.")
-                .formatted(field, count)));
   }
 }

@@ -100,7 +100,9 @@ record FileFlags(Call call) {
         number("skip-last", SKIP_LAST_MAX),
         call.list("columns"),
         Set.copyOf(call.list("null")),
-        call.isOn("verbatim"));
+        call.isOn("verbatim"),
+        call.isOn("trim"),
+        call.isOn("unescape-formulas"));
   }
 
   Spelling spelling() {
@@ -109,7 +111,8 @@ record FileFlags(Call call) {
         choice("dates", words).map(it -> DateStyle.values()[words.indexOf(it)]).orElse(null);
     try {
       ZoneId zone = call.text("time-zone").map(ZoneId::of).orElse(null);
-      return new Spelling(decimalMark(), dates, number("first-year", 9_900), zone);
+      return new Spelling(
+          decimalMark(), dates, number("first-year", 9_900), zone, call.isOn("codes-as-numbers"));
     } catch (DateTimeException unknown) {
       throw invalid("time-zone", "a zone such as Europe/Berlin, or an offset such as +01:00");
     }
@@ -138,7 +141,8 @@ record FileFlags(Call call) {
             call.isOn("skip-existing"),
             call.isOn("dry-run"),
             Stream.of("columns", "quote", "skip", "skip-last").anyMatch(call::isGiven),
-            call.isOn("clear-protected"));
+            call.isOn("clear-protected"),
+            call.isOn("verbatim"));
     if (call.isOn("append")
         && (choices.isUpsert() || choices.isSkipping() || !choices.match().isEmpty())) {
       throw new CommandException("--append excludes --match, --skip-existing and --upsert");
@@ -150,6 +154,7 @@ record FileFlags(Call call) {
   List<String> givenForValues() {
     return Stream.of(
             "clear-protected",
+            "codes-as-numbers",
             "dates",
             "decimal",
             "fill",

@@ -1,5 +1,10 @@
 package io.defradb.cli.client;
 
+import io.defradb.text.ControlCharacters;
+import io.defradb.cli.cell.Field;
+import java.util.Objects;
+import java.util.Set;
+import java.util.ArrayList;
 import io.defradb.cli.command.Arguments;
 import io.defradb.cli.command.Call;
 import io.defradb.cli.command.Command;
@@ -61,6 +66,9 @@ final class ImportCommand {
   private final Notes notes;
   private final StoredRows stored;
 
+  /** Describes the rows that are not stored as the file has them. Any entry fails the command. */
+  private final List<String> faults = new ArrayList<>();
+
   private ImportCommand(Call call) {
     this.call = call;
     this.flags = new FileFlags(call);
@@ -79,6 +87,7 @@ final class ImportCommand {
             FileFlags.COLLECTION,
             Flag.on("append", "Add the rows without comparing them with the stored documents"),
             Flag.on("clear-protected", "Let empty cells remove the values of protected fields"),
+            Flag.on("codes-as-numbers", "Let fields for numbers take cells such as 007 and +49"),
             Flag.list("columns", "Names of the columns, for a CSV file without a header"),
             Flag.on("create", "Create the collection if it is missing, with inferred types"),
             Flag.text("dates", "Meaning of numeric dates: dmy, mdy, ymd, excel, unix or unix-ms"),
@@ -101,9 +110,13 @@ final class ImportCommand {
             Flag.on("skip-existing", "Add only the rows that the collection does not have"),
             Flag.number("skip-last", "Number of rows at the end of CSV that are not data"),
             Flag.text("time-zone", "Zone of dates that have none").withDefault("\"UTC\""),
+            Flag.on("trim", "Remove the blanks around unquoted cells of CSV"),
             Flag.list("types", "Types instead of the inferred ones, as FIELD:TYPE"),
+            Flag.on(
+                "unescape-formulas",
+                "Remove the apostrophes that an export has put before formulas"),
             Flag.on("upsert", "Update the documents that have the key or ID of a row"),
-            Flag.on("verbatim", "Keep blanks around cells, and apostrophes before formulas"))
+            Flag.on("verbatim", "Keep text as it is written where it could have another meaning"))
         .requiring("collection");
   }
 
@@ -120,8 +133,8 @@ final class ImportCommand {
     if (!FieldNames.isValid(name)) {
       throw new CommandException("the name of a collection has only Latin letters, digits and _");
     }
-    if (existing != null && (call.isGiven("types") || call.isGiven("key"))) {
-      notes.print(name + " exists, so --types and --key have no effect.");
+    if (existing != null) {
+      requireAsDescribed(existing, choices);
     }
     try (InputFile file = InputFile.open(call.console(), flags.file())) {
       RowSource source = source(InputText.of(file, flags.encoding()), existing, choices);
@@ -135,6 +148,28 @@ final class ImportCommand {
           compareAndStore(input, repeats, flags.rowNumbering());
         }
       }
+    }
+    if (!faults.isEmpty()) {
+      throw new CommandException(ControlCharacters.escape(String.join(". Also, ", faults)));
+    }
+  }
+
+  /** Throws unless a collection has the types and the key that the flags would have given it. */
+  private static void requireAsDescribed(Target existing, ColumnChoices choices) {
+    boolean isEqual =
+        choices.key().isEmpty() || Set.copyOf(choices.key()).equals(Set.copyOf(existing.key()));
+    for (Map.Entry<String, String> type : choices.types().entrySet()) {
+      Field field = existing.field(type.getKey());
+      Field wanted = Objects.requireNonNull(Field.of(type.getKey(), type.getValue()));
+      isEqual &=
+          field != null
+              && (field.kind() == wanted.kind()
+                  || (wanted.isDecimal() && existing.key().contains(field.name())));
+    }
+    if (!isEqual) {
+      throw new CommandException(
+          existing.name()
+              + " exists with other types or another key: remove --types and --key, or name a new collection");
     }
   }
 
@@ -186,13 +221,14 @@ final class ImportCommand {
             requireNoNewCopies(source, survey, again, check.surplusCopies());
           }
         }
-        new DanglingLinks(linked(input.related(), survey), survey, notes).report(source, stored);
+        faults.addAll(
+            new DanglingLinks(linked(input.related(), survey), survey).find(source, stored));
         if (rejects.count() > 0) {
           if (!call.isOn("dry-run")) {
             input.relations().reportMissing(survey, source, stored, notes);
           }
           List<String> needed = flags.givenForValues();
-          throw new CommandException(
+          faults.add(
               "%s of %s rows were rejected: correct them in %s, and import that file%s"
                   .formatted(
                       rejects.count(),
@@ -278,7 +314,8 @@ final class ImportCommand {
         "quote",
         "skip",
         "skip-last",
-        "verbatim");
+        "trim",
+        "unescape-formulas");
     return new JsonSource(
         text,
         switch (format) {
@@ -378,26 +415,26 @@ final class ImportCommand {
     check.reportLacking();
     long missing = upload.missing() + updates.missing();
     if (missing > 0) {
-      notes.print(
-          "Warning: rows that name no document by a key, _docID or --match were skipped (%s)."
+      faults.add(
+          "rows that name no document by a key, _docID or --match were skipped (%s)"
               .formatted(missing));
     }
     if (call.isOn("upsert") && !call.isOn("fill") && check.hasRun() && !call.isOn("dry-run")) {
       notes.print("Updated documents: " + (updates.stored() + upload.changed()));
     }
     if (call.isOn("append") && upload.existing() > 0) {
-      notes.print(
-          "Warning: rows that are already stored were not added again (%s). %s"
+      faults.add(
+          "rows that are already stored were not added again (%s). %s"
               .formatted(
                   upload.existing(),
                   survey.generatesIds()
-                      ? "To add the same content again, give the file another name."
-                      : "Only rows that get a @generated ID can be stored twice."));
+                      ? "To add the same content again, give the file another name"
+                      : "Only rows that get a @generated ID can be stored twice"));
     }
     if (check.hasRun() && target.key().isEmpty() && upload.existing() > skipped.get()) {
-      notes.print(
-          ("Warning: new rows were not added (%s), because they have the first values of a document"
-                  + " that may have changed since. A @key, or a new value in a @generated field, keeps them apart.")
+      faults.add(
+          ("new rows were not added (%s), because they have the first values of a document"
+                  + " that may have changed since. A @key, or a new value in a @generated field, keeps them apart")
               .formatted(upload.existing() - skipped.get()));
     }
     node.print(counts.bytes());

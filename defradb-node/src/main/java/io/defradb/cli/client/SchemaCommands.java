@@ -171,7 +171,7 @@ final class SchemaCommands {
     Map<String, String> login =
         settings.peerToken().map(it -> Map.of("Authorization", "Bearer " + it)).orElse(Map.of());
     OneShotClient.Opened response =
-        new OneShotClient(url, login, PEER_TIMEOUT, PEER_TIMEOUT, settings.trustedCertificates())
+        new OneShotClient(url, login, PEER_TIMEOUT, PEER_TIMEOUT, settings.givenCertificates())
             .open("GET", "/collections", Map.of("get_inactive", "true", "compact", "true"), null);
     try (InputStream body = response.body()) {
       byte[] json = body.readNBytes(DEFINITIONS_BYTES_MAX);

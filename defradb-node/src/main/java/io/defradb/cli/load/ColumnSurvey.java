@@ -212,12 +212,16 @@ final class ColumnSurvey {
     }
   }
 
-  /** Reports what could be wrong with an inferred type. Throws for a probable row of units. */
+  /** Reports what could be wrong with an inferred type. Throws for a stray word. */
   private void explain(TypeGuess guess, Notes notes) {
-    if (guess.unit() != null) {
+    Sample word = guess.strayWord();
+    if (word == null && spelling.decimalMark() == null && guess.type().equals("String")) {
+      word = withComma.strayWord();
+    }
+    if (word != null) {
       throw undecided(
-          "begins with " + guess.unit() + ", which could be a unit or a second header",
-          "remove that row, or give --null with a text that means no value");
+          "has " + word + " among numbers, dates or booleans",
+          "give --null with the text if it means no value, or remove a row of units");
     }
     if (guess.firstMismatch() != null) {
       notes.print(

@@ -1,45 +1,48 @@
 package io.defradb.cli.load;
 
-import io.defradb.cli.rows.Notes;
+import java.util.Optional;
+import java.util.ArrayList;
+import java.util.List;
 import io.defradb.cli.rows.RowSource;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Warns of the DocIDs in relations that name no document. A document that was changed before its
+ * Finds the DocIDs in relations that name no document. A document that was changed before its
  * export gets another DocID when it is imported, and the node accepts a link to any DocID.
  */
 public final class DanglingLinks {
   private final Map<String, Target> related;
   private final FileSurvey.Result survey;
-  private final Notes notes;
 
   /**
    * Prepares the check of a file.
    *
    * @param related the readable related collections, by the fields that store their DocIDs
    */
-  public DanglingLinks(Map<String, Target> related, FileSurvey.Result survey, Notes notes) {
+  public DanglingLinks(Map<String, Target> related, FileSurvey.Result survey) {
     this.related = related;
     this.survey = survey;
-    this.notes = notes;
   }
 
-  /** Checks each column with DocIDs, after the rows were stored. */
-  public void report(RowSource source, StoredRows stored) throws IOException, InterruptedException {
+  /** Checks each column with DocIDs, after the rows were stored, and describes its faults. */
+  public List<String> find(RowSource source, StoredRows stored)
+      throws IOException, InterruptedException {
+    List<String> found = new ArrayList<>();
     for (Map.Entry<String, ColumnReader> column : survey.readers().entrySet()) {
       Target other = related.get(column.getValue().field().name());
       if (other != null) {
         try (var present = new DiskMap(1, survey.rows())) {
           stored.read(other.name(), document -> present.put(Digest.ofDocId(document.docId()), 1));
-          report(source, column.getKey(), other, present);
+          find(source, column.getKey(), other, present).ifPresent(found::add);
         }
       }
     }
+    return found;
   }
 
-  private void report(RowSource source, String column, Target other, DiskMap present)
+  private Optional<String> find(RowSource source, String column, Target other, DiskMap present)
       throws IOException, InterruptedException {
     var count = new AtomicLong();
     var first = new StringBuilder();
@@ -51,11 +54,11 @@ public final class DanglingLinks {
         first.append(row.place());
       }
     });
-    if (count.get() > 0) {
-      notes.print(
-          ("Warning: in the column %s, %s names no document of %s (rows: %s). An imported document"
-                  + " can get another DocID, so name it by a @key, or use defradb client backup export.")
-              .formatted(column, first, other.name(), count));
-    }
+    return count.get() == 0
+        ? Optional.empty()
+        : Optional.of(
+            ("in the column %s, %s names no document of %s (rows: %s). An imported document"
+                    + " can get another DocID, so name it by a @key, or use defradb client backup export")
+                .formatted(column, first, other.name(), count));
   }
 }

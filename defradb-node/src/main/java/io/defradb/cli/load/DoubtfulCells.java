@@ -1,5 +1,7 @@
 package io.defradb.cli.load;
 
+import io.defradb.document.FieldKind;
+import io.defradb.cli.command.CommandException;
 import io.defradb.cli.cell.Cell;
 import io.defradb.cli.cell.Field;
 import io.defradb.cli.rows.Notes;
@@ -20,7 +22,7 @@ final class DoubtfulCells {
   private static final Pattern COMPACT_DATE = Pattern.compile("\\d{8}");
 
   private enum Doubt {
-    PADDED("loses its leading zeros; a String field keeps codes"),
+    PADDED("would lose its leading zeros; a String field keeps codes"),
     CODE("is read as a number; a String field keeps codes"),
     TRAILING_ZERO("loses its trailing zeros; a decimal or String field keeps them"),
     WORD("is read as true or false"),
@@ -90,13 +92,19 @@ final class DoubtfulCells {
     };
   }
 
+  /** Throws for a code that would become a number, unless the user has chosen that. */
   void report(Notes notes) {
     firsts.forEach((doubt, first) -> {
       long more = counts.getOrDefault(doubt, 1L) - 1;
-      notes.print(
-          "Warning: in the column %s, %s%s %s."
+      String finding =
+          "in the column %s, %s%s %s"
               .formatted(
-                  field.name(), first, more > 0 ? " (and " + more + " more)" : "", doubt.effect));
+                  field.name(), first, more > 0 ? " (and " + more + " more)" : "", doubt.effect);
+      if (doubt != Doubt.PADDED && (doubt != Doubt.CODE || field.kind() != FieldKind.INT)) {
+        notes.print("Warning: " + finding + ".");
+      } else if (!spelling.readsCodes()) {
+        throw new CommandException(finding + ", and --codes-as-numbers stores the numbers");
+      }
     });
   }
 }

@@ -68,7 +68,9 @@ public final class FileSurvey {
    */
   private boolean seemsMongo;
 
-  /** The columns of {@code --rename} that the file has. */
+  /**
+   * The file's columns among those of {@code --rename}, {@code --ignore} and {@link Row#REASON}.
+   */
   private final Set<String> seen = new HashSet<>();
 
   private boolean isCsv;
@@ -207,6 +209,7 @@ public final class FileSurvey {
     requireKnown();
     source.read(this::add);
     requireKnown();
+    requireNamedColumns();
     isCsv = !source.columns().isEmpty();
     seemsMongo =
         source.canBeMongo()
@@ -228,7 +231,7 @@ public final class FileSurvey {
             "the file has no column for the key %s: give --rename COLUMN=%s".formatted(name, name));
       }
     }
-    reportUnusedNames(target);
+
     var result = new Result(this, target, readers);
     if (isMongo && !result.keepsMongoTypes()) {
       notes.print(
@@ -253,25 +256,26 @@ public final class FileSurvey {
                   + " takes an object with another order for another value.")
               .formatted(firstReordered));
     }
-    if (rows == 1 && beginsWithColumns && !isCsv) {
-      notes.print(
-          "Warning: the file is one object, and becomes one document. If it is a table "
-              + "of pandas, write it with to_json(orient=\"records\").");
+    if (rows == 1 && beginsWithColumns && !isCsv && source.canBeMongo() && !isMongo) {
+      throw new CommandException(
+          "the file is one object, which looks like a table of pandas: write it with"
+              + " to_json(orient=\"records\"), or give --format ndjson to store one document");
     }
     return result;
   }
 
-  /** A list of names can serve files with different columns, unless nothing is left to import. */
-  private void reportUnusedNames(Target target) {
+  /** Throws for a misspelled column. Rejected rows of JSON can lack columns of their source. */
+  private void requireNamedColumns() {
+    if (readableRows == 0 || seen.contains(Row.REASON)) {
+      return;
+    }
     Set<String> absent = new TreeSet<>(choices.renamed().keySet());
+    absent.addAll(choices.ignored());
     absent.removeAll(seen);
-    if (!absent.isEmpty() && readableRows > 0) {
-      String text =
-          "the file has no column %s, which --rename names".formatted(String.join(" or ", absent));
-      if (target.key().containsAll(columnsByField.keySet())) {
-        throw new CommandException(text);
-      }
-      notes.print("Warning: " + text + ".");
+    if (!absent.isEmpty()) {
+      throw new CommandException(
+          "the file has no column %s, which --rename or --ignore names"
+              .formatted(String.join(" or ", absent)));
     }
   }
 
@@ -336,17 +340,25 @@ public final class FileSurvey {
   /** Returns the survey of a column; {@code null} if it is ignored or has no field. */
   private @Nullable ColumnSurvey column(String name) {
     ColumnSurvey known = columns.get(name);
-    if (known == null && choices.renamed().containsKey(name.replace(",", ""))) {
-      seen.add(name.replace(",", ""));
+    String flagName = known == null ? name.replace(",", "") : "";
+    if (name.equals(Row.REASON)
+        || choices.ignored().contains(flagName)
+        || choices.renamed().containsKey(flagName)) {
+      seen.add(flagName);
     }
     if (known != null || choices.isIgnored(name) || unknown.contains(name)) {
       return known;
     }
-    if (List.of(Row.REASON, Target.DOC_ID).contains(choices.name(name))) {
-      boolean isDocId = existing != null && choices.name(name).equals(Target.DOC_ID);
-      if (isDocId) {
-        docIdColumn = name;
-      } else if (notes.isNew(name)) {
+    if (choices.name(name).equals(Target.DOC_ID)) {
+      if (existing == null) {
+        throw new CommandException(
+            "new documents get other DocIDs: give --ignore _docID, or --rename _docID=FIELD to keep these");
+      }
+      docIdColumn = name;
+      return null;
+    }
+    if (choices.name(name).equals(Row.REASON)) {
+      if (notes.isNew(name)) {
         notes.print("The column " + name + " is ignored; --rename would import it.");
       }
       return null;
@@ -357,14 +369,7 @@ public final class FileSurvey {
     }
     Field declared = existing == null ? null : existing.fieldOf(choices.name(name));
     if (existing != null && declared == null) {
-      if (!choices.name(name).equals(indexColumn)) {
-        unknown.add(name);
-      } else if (notes.isNew(name)) {
-        notes.print(
-            ("The first column has numbers but no name, and is ignored; --rename "
-                    + "%s=FIELD would import it.")
-                .formatted(name));
-      }
+      unknown.add(name);
       return null;
     }
     String field = declared == null ? newName(name) : declared.name();

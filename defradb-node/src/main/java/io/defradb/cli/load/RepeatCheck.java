@@ -165,7 +165,7 @@ public final class RepeatCheck implements Closeable {
     source.read(row -> addRow(row, maker));
     stored.read(target.name(), this::addDocument);
     if (notes.isNew("codes")) {
-      codes.report(notes);
+      codes.report(choices.isVerbatim(), notes);
     }
     if (survey.indexField() != null
         && identifiedRows + equal.pairs() > 0

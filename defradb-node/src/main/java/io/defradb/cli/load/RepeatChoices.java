@@ -11,6 +11,7 @@ import java.util.List;
  * @param isDryRun whether no row is sent, so that the node compares no keys
  * @param selectsRows whether flags say which lines of the file are rows
  * @param clearsProtected whether a null may remove the value of a protected field
+ * @param isVerbatim whether a code is meant although a stored code has another notation
  */
 public record RepeatChoices(
     List<String> match,
@@ -18,12 +19,14 @@ public record RepeatChoices(
     boolean isSkipping,
     boolean isDryRun,
     boolean selectsRows,
-    boolean clearsProtected) {
+    boolean clearsProtected,
+    boolean isVerbatim) {
   /** Drops a match of the generated IDs: they identify rows anyway, and new rows lack them. */
   RepeatChoices forTarget(Target target) {
     return match.equals(target.generated())
             && (target.key().isEmpty() || match.equals(target.key()))
-        ? new RepeatChoices(List.of(), isUpsert, isSkipping, isDryRun, selectsRows, clearsProtected)
+        ? new RepeatChoices(
+            List.of(), isUpsert, isSkipping, isDryRun, selectsRows, clearsProtected, isVerbatim)
         : this;
   }
 }

@@ -1,5 +1,6 @@
 package io.defradb.cli.load;
 
+import io.defradb.cli.command.CommandException;
 import io.defradb.cli.rows.Notes;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
@@ -78,14 +79,23 @@ final class RewrittenCodes implements Closeable {
     }
   }
 
-  void report(Notes notes) {
-    examples.forEach((field, example) ->
+  /** Throws if a row could double a document or overwrite its code, unless the file is verbatim. */
+  void report(boolean isVerbatim, Notes notes) {
+    examples.forEach((field, example) -> {
+      String finding =
+          "in the column %s, %s in another notation (documents: %s)"
+              .formatted(field, example, counts.get(field));
+      if (decimals.contains(field)) {
         notes.print(
-            ("Warning: in the column %s, %s in another notation (documents: %s). "
-                    + (decimals.contains(field)
-                        ? "It counts as the same row; a String field keeps such codes apart."
-                        : "It counts as another value, so it can double a row or overwrite a code."))
-                .formatted(field, example, counts.get(field))));
+            "Warning: "
+                + finding
+                + ". It counts as the same row; a String field keeps such codes apart.");
+      } else if (!isVerbatim) {
+        throw new CommandException(
+            finding
+                + ", so it can double a row or overwrite a code: restore the codes, or give --verbatim if they are other values");
+      }
+    });
   }
 
   private static Digest plain(String field, String code) {

@@ -9,9 +9,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param firstYear the first of the hundred years that a year of two digits can mean
  * @param zone applies to dates without an offset
+ * @param readsCodes whether a field for numbers takes cells such as 007
  */
 public record Spelling(
     @Nullable Character decimalMark,
     @Nullable DateStyle dates,
     @Nullable Integer firstYear,
-    @Nullable ZoneId zone) {}
+    @Nullable ZoneId zone,
+    boolean readsCodes) {}

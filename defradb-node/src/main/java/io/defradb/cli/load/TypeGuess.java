@@ -34,6 +34,11 @@ final class TypeGuess {
   /** The form in which R writes round numbers, up to the size that an Int column accepts. */
   private static final Pattern ROUND_NUMBER = Pattern.compile("-?\\d(\\.\\d{1,5})?e\\+(0[5-9]|10)");
 
+  /** What people and programs write for a missing value. */
+  private static final Pattern PLACEHOLDER =
+      Pattern.compile(
+          "(?i)#?n[./]?a\\.?|nan|nat|null|none|nil|unknown|missing|tbd|\\\\N|[-.?\u2013\u2014]+");
+
   private static final int DIGITS_OF_ANY_DOUBLE = 15;
 
   private enum Shape {
@@ -61,7 +66,9 @@ final class TypeGuess {
   private long symbolCount;
   private @Nullable Sample firstText;
   private @Nullable Sample firstDoubtful;
-  private boolean beginsWithWord;
+  private @Nullable Sample firstWord;
+  private boolean hasOnlyPlaceholders = true;
+  private boolean hasPadded;
   private boolean hasTrueLetter;
   private boolean hasOtherWords;
   private boolean hasBraces;
@@ -152,7 +159,11 @@ final class TypeGuess {
     } else {
       hasTrueLetter |= text.equals("t");
       hasOtherWords |= !text.equals("t") && !text.equals("f");
-      beginsWithWord |= shapes.isEmpty() && number == null;
+      hasPadded |= number != null;
+      if (number == null && !NumberText.hasSymbol(text)) {
+        firstWord = firstWord == null ? new Sample(line, text) : firstWord;
+        hasOnlyPlaceholders = hasOnlyPlaceholders && PLACEHOLDER.matcher(text).matches();
+      }
       shapes.add(Shape.TEXT);
       textCount++;
       symbolCount += NumberText.hasSymbol(text) ? 1 : 0;
@@ -252,10 +263,13 @@ final class TypeGuess {
     return isCsv && isNumber() && couldBeDays;
   }
 
-  /** Returns the first value if it is the only text above several numbers or dates. */
-  @Nullable Sample unit() {
-    return beginsWithWord && textCount == 1 && symbolCount == 0 && typedCount > 1
-        ? firstText
+  /**
+   * Returns the first word among numbers, dates or booleans, if the words are fewer or all stand
+   * for missing values. A column with leading zeros has codes, which may also be words.
+   */
+  @Nullable Sample strayWord() {
+    return shapes.size() == 2 && !hasPadded && (hasOnlyPlaceholders || typedCount > textCount)
+        ? firstWord
         : null;
   }
 

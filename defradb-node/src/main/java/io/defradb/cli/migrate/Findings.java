@@ -39,6 +39,10 @@ final class Findings {
     return differences.isEmpty();
   }
 
+  boolean hasSteps() {
+    return !notes.isEmpty();
+  }
+
   void print(PrintStream out) {
     if (!differences.isEmpty()) {
       out.println("Differences on the new node:");

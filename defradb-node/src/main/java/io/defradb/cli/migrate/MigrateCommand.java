@@ -8,7 +8,6 @@ import io.defradb.cli.config.Settings;
 import io.defradb.client.oneshot.OneShotClient;
 import io.defradb.identity.Identity;
 import java.io.IOException;
-import java.nio.file.Path;
 
 /**
  * The CLI command {@code defradb migrate}, which copies the collections and documents of a running
@@ -29,6 +28,9 @@ public final class MigrateCommand {
                     "Owner of the protected documents: a file with a private key, or the key in"
                         + " hex")
                 .withShorthand('i'),
+            Flag.on(
+                "partial",
+                "Succeed although steps are left, such as the documents of other owners"),
             Flag.list("policy", "Files with the policies of protected collections"),
             Flag.text("reader", "The relation that lets others read a protected document")
                 .withDefault("reader"))
@@ -38,10 +40,15 @@ public final class MigrateCommand {
   private static void run(Call call) throws IOException {
     Settings settings = Settings.of(call);
     Identity identity = settings.identity().orElse(null);
-    Path trusted = settings.trustedCertificates();
+
     var source =
-        new NodeApi(OneShotClient.parse(call.text("from").orElseThrow()), identity, trusted);
-    var target = new NodeApi(OneShotClient.parse(settings.nodeAddress()), identity, trusted);
+        new NodeApi(
+            OneShotClient.parse(call.text("from").orElseThrow()),
+            identity,
+            settings.givenCertificates());
+    var target =
+        new NodeApi(
+            OneShotClient.parse(settings.nodeAddress()), identity, settings.trustedCertificates());
     var policies =
         new PolicyFiles(call.list("policy").stream().map(call.console()::readFile).toList());
     Findings findings =
@@ -55,6 +62,10 @@ public final class MigrateCommand {
     findings.print(call.console().out());
     if (!findings.isAllEqual()) {
       throw new CommandException("not everything is equal on the new node");
+    }
+    if (findings.hasSteps() && !call.isOn("partial")) {
+      throw new CommandException(
+          "the steps above are left to you; with --partial, they are no error");
     }
   }
 }

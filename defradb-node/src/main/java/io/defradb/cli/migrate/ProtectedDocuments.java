@@ -55,8 +55,9 @@ record ProtectedDocuments(NodeApi source, String collection, String relation, St
         : error;
   }
 
-  void revoke(String docId) {
-    source.answer("DELETE", PATH, relationship(docId));
+  /** Returns whether the old node has ended the access. */
+  boolean revoke(String docId) {
+    return source.answer("DELETE", PATH, relationship(docId)).isSuccess();
   }
 
   private ObjectNode relationship(String docId) {

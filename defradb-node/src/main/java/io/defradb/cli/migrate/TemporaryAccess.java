@@ -45,17 +45,21 @@ final class TemporaryAccess implements AutoCloseable {
 
   private synchronized void revoke() {
     isOver = true;
-    granted.forEach(documents::revoke);
-    granted.clear();
+    granted.removeIf(documents::revoke);
   }
 
   @Override
-  public void close() {
+  public synchronized void close() {
     revoke();
     try {
       Runtime.getRuntime().removeShutdownHook(atShutdown);
     } catch (IllegalStateException shuttingDown) {
       // the shutdown is running the hook, which finds nothing left to revoke
+    }
+    if (!granted.isEmpty()) {
+      throw new CommandException(
+          "the old node has not revoked the relation %s of %s to %d documents, such as %s: delete it there"
+              .formatted(documents.relation(), documents.reader(), granted.size(), granted.get(0)));
     }
   }
 

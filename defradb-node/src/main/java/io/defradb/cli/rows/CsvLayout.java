@@ -1,5 +1,6 @@
 package io.defradb.cli.rows;
 
+import java.util.stream.IntStream;
 import io.defradb.cli.cell.FormulaGuard;
 import io.defradb.cli.command.CommandException;
 import io.defradb.text.DateText;
@@ -20,6 +21,7 @@ import java.util.regex.Pattern;
  * @param skip lines before the header, or before the data if there is no header
  * @param sizes the numbers of cells that a row may have; cells beyond the names must be blank
  * @param index the position of the column that only numbers the rows; -1 = none
+ * @param isPadded whether the header has blanks around unquoted names
  */
 record CsvLayout(
     char delimiter,
@@ -27,7 +29,8 @@ record CsvLayout(
     boolean hasHeader,
     List<String> names,
     Set<Integer> sizes,
-    int index) {
+    int index,
+    boolean isPadded) {
 
   private static final List<Character> DELIMITERS = List.of(',', ';', '\t', '|');
   private static final Pattern SEP_LINE = Pattern.compile("(?i)\"?sep=(.)\"?[,;\\t]*\\R");
@@ -60,7 +63,7 @@ record CsvLayout(
     CsvSample sample = choose(samples, isField);
     if (!options.columns().isEmpty()) {
       List<String> names = options.columns();
-      return new CsvLayout(sample.delimiter(), skip, false, names, Set.of(names.size()), -1);
+      return new CsvLayout(sample.delimiter(), skip, false, names, Set.of(names.size()), -1, false);
     }
     CsvLine header = options.skip() == null ? header(sample, isField) : sample.rows().get(0);
     List<String> names = names(header);
@@ -81,7 +84,8 @@ record CsvLayout(
         true,
         names,
         sizes,
-        DataFrameHeader.index(header, data));
+        DataFrameHeader.index(header, data),
+        IntStream.range(0, header.width()).anyMatch(header::isPadded));
   }
 
   private static CsvSample choose(List<CsvSample> samples, Predicate<String> isField) {

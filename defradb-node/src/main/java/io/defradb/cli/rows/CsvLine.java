@@ -36,6 +36,11 @@ record CsvLine(long number, List<String> cells, BitSet quoted) {
         .build(new Collector(linesBefore), text);
   }
 
+  /** Returns whether a cell has blanks at an end, and no quotes. */
+  boolean isPadded(int index) {
+    return !quoted.get(index) && cells.get(index).strip().length() < cells.get(index).length();
+  }
+
   /** Returns the number of cells that are not blank. */
   int filled() {
     return (int) cells.stream().filter(cell -> !cell.isBlank()).count();

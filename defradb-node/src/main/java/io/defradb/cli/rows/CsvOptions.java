@@ -12,7 +12,9 @@ import org.jspecify.annotations.Nullable;
  * @param skipLast rows at the end that are not data
  * @param columns names for a file without a header; empty = it has one
  * @param nulls texts that mean null
- * @param isVerbatim whether blanks around cells and apostrophes before formulas are data
+ * @param isVerbatim whether text that could have another meaning is data, unless a flag says so
+ * @param trims whether blanks around unquoted cells are padding
+ * @param isGuarded whether apostrophes before formulas are guards, as in an export
  */
 public record CsvOptions(
     @Nullable Character delimiter,
@@ -21,17 +23,20 @@ public record CsvOptions(
     @Nullable Integer skipLast,
     List<String> columns,
     Set<String> nulls,
-    boolean isVerbatim) {
+    boolean isVerbatim,
+    boolean trims,
+    boolean isGuarded) {
 
   /** A character that no text contains. */
   public static final char NO_QUOTE = '\uffff';
 
   CsvOptions with(char newQuote, Set<String> newNulls) {
-    return new CsvOptions(delimiter, newQuote, skip, skipLast, columns, newNulls, isVerbatim);
+    return new CsvOptions(
+        delimiter, newQuote, skip, skipLast, columns, newNulls, isVerbatim, trims, isGuarded);
   }
 
   /** Returns the options for a file of rejected rows, whose layout is not that of its source. */
   CsvOptions forRejects() {
-    return new CsvOptions(delimiter, '"', 0, 0, List.of(), nulls, isVerbatim);
+    return new CsvOptions(delimiter, '"', 0, 0, List.of(), nulls, isVerbatim, trims, true);
   }
 }

@@ -26,8 +26,11 @@ public final class CsvSink implements RowSink {
   /** Tells Excel that a file is UTF-8. */
   public static final String BYTE_ORDER_MARK = "\ufeff";
 
+  /** The strings by which other programs write null. As text, they are quoted. */
+  static final Set<String> NULL_WORDS = Set.of("NA", "NULL", "\\N");
+
   /** Quotes the texts that a reader would otherwise change or split. */
-  private record Quotes(Set<String> nulls) implements QuoteStrategy {
+  private record Quotes(char delimiter, Set<String> nulls) implements QuoteStrategy {
     @Override
     public boolean quoteEmpty(int line, int index) {
       return true;
@@ -38,6 +41,7 @@ public final class CsvSink implements RowSink {
       return value.strip().length() < value.length()
           || value.indexOf(';') >= 0
           || value.indexOf('\t') >= 0
+          || (delimiter == '\t' && value.indexOf('\\') >= 0)
           || value.charAt(0) < ' '
           || nulls.contains(value);
     }
@@ -79,7 +83,7 @@ public final class CsvSink implements RowSink {
       cells.add(value == null ? null : cell(field, value));
     }
     emptyRows += cells.stream().allMatch(Objects::isNull) ? 1 : 0;
-    out.write(line(delimiter, cells, Set.of()));
+    out.write(line(delimiter, cells, NULL_WORDS));
   }
 
   private String cell(Field field, Object value) {
@@ -102,8 +106,8 @@ public final class CsvSink implements RowSink {
   public void finish() {
     if (guardedCells > 0) {
       notes.print(
-          ("Warning: cells that a spreadsheet could run as formulas got an apostrophe (%s). An"
-                  + " import removes it, but other programs do not; --verbatim writes the text unchanged.")
+          ("Cells that a spreadsheet could run as formulas got an apostrophe (%s). `import --unescape-formulas`"
+                  + " removes it; for other programs, --verbatim writes the text unchanged.")
               .formatted(guardedCells));
     }
     if (emptyRows > 0) {
@@ -123,7 +127,7 @@ public final class CsvSink implements RowSink {
     CsvWriter.builder()
         .fieldSeparator(delimiter)
         .lineDelimiter(LineDelimiter.LF)
-        .quoteStrategy(new Quotes(nulls))
+        .quoteStrategy(new Quotes(delimiter, nulls))
         .bufferSize(0)
         .build(line)
         .writeRecord(cells);

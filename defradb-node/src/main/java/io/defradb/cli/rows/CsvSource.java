@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The rows of a CSV file. An empty cell is null, and {@code ""} is an empty text, unless the file
- * quotes all its cells. Rows without any value are skipped, and counted in a note.
+ * quotes all its cells. Rows without any value are skipped, and counted in a note. Text stays as it
+ * is written; if it could mean something else, reading fails with the name of a flag.
  */
 public final class CsvSource implements RowSource {
   private static final Pattern REJECTS = Pattern.compile("\"?" + Row.REASON + "\\b");
@@ -84,7 +85,7 @@ public final class CsvSource implements RowSource {
         isOfRejects
             ? given.forRejects()
             : hasEscapes
-                ? given.with(CsvOptions.NO_QUOTE, DatabaseNulls.withEscapes(sample.text(), given))
+                ? given.with(CsvOptions.NO_QUOTE, DatabaseNulls.withEscapes(given))
                 : given;
     CsvLayout layout = CsvLayout.find(sample, options, isField.or(Row.REASON::equals));
     Set<String> names = new HashSet<>();
@@ -138,7 +139,7 @@ public final class CsvSource implements RowSource {
         lines.next();
       }
       for (CsvLine line = lines.next(); line != null; line = lines.next()) {
-        if (line.width() > 0 || (!quotesAll && !line.quoted().isEmpty())) {
+        if (hasValue(line)) {
           totals.add(line);
           held.add(line);
           if (held.size() > skipLast) {
@@ -157,6 +158,15 @@ public final class CsvSource implements RowSource {
     if (options.skipLast() == null) {
       totals.requireNoTotals();
     }
+  }
+
+  /** Blanks are a value, unless they are padding, or the line lacks the cells of a row. */
+  private boolean hasValue(CsvLine line) {
+    return line.width() > 0
+        || (!quotesAll && !line.quoted().isEmpty())
+        || (!options.trims()
+            && layout.sizes().contains(line.cells().size())
+            && line.cells().stream().anyMatch(cell -> !cell.isEmpty()));
   }
 
   private Row row(CsvLine line) {
@@ -201,41 +211,44 @@ public final class CsvSource implements RowSource {
           ? null
           : new Cell(DatabaseText.unescape(written), false);
     }
-    if (layout.delimiter() == '\t'
-        && !options.isVerbatim()
-        && !DatabaseText.unescape(written).equals(written)
-        && notes.isNew("escapes")) {
-      notes.print(
-          "Warning: backslashes are read as text, as in line %s. If a database has written the file, give --null '\\N'."
-              .formatted(line.number()));
-    }
     boolean isQuoted = line.quoted().get(index);
-    String cell = isQuoted || options.isVerbatim() ? written : written.strip();
-    if (cell.length() < written.length() && notes.isNew("blanks")) {
-      notes.print(
-          "Blanks around cells are removed, as in line "
-              + line.number()
-              + "; --verbatim keeps them.");
+    if (!options.isVerbatim()) {
+      requireOneMeaning(line, index);
     }
-    if (isQuoted && looksLikeRows(cell) && notes.isNew("rows in a cell")) {
-      notes.print(
-          "Warning: a quoted cell in line "
-              + line.number()
-              + " looks like several rows; --quote none reads quotes as text.");
-    }
-    if ((cell.isEmpty() && (!isQuoted || quotesAll)) || meansNull(cell, isQuoted, line.number())) {
+    String cell = isQuoted || !options.trims() ? written : written.strip();
+    if ((cell.isEmpty() && (!isQuoted || quotesAll))
+        || meansNull(
+            isQuoted || options.isVerbatim() ? cell : cell.strip(), isQuoted, line.number())) {
       return null;
     }
-    String value = options.isVerbatim() ? cell : FormulaGuard.remove(cell);
-    boolean isGuarded = value.length() < cell.length();
-    if (isGuarded && index != layout.names().indexOf(Row.REASON) && notes.isNew("apostrophes")) {
-      notes.print(
-          "Apostrophes that guard formulas are removed, as in line "
-              + line.number()
-              + "; --verbatim keeps them.");
-    }
+    String value = options.isGuarded() ? FormulaGuard.remove(cell) : cell;
     boolean keepsBlanks = options.isVerbatim() && value.strip().length() < value.length();
-    return new Cell(value, isGuarded || keepsBlanks);
+    return new Cell(value, value.length() < cell.length() || keepsBlanks);
+  }
+
+  /** Throws if a cell could be text as it is written, or the notation of some programs. */
+  private void requireOneMeaning(CsvLine line, int index) {
+    String cell = line.cells().get(index);
+    boolean isQuoted = line.quoted().get(index);
+    String doubt = null;
+    if (layout.isPadded() && line.isPadded(index) && !options.trims()) {
+      doubt = "has blanks around it, like the header: --trim removes them";
+    } else if (!options.isGuarded() && !FormulaGuard.remove(cell).equals(cell)) {
+      doubt =
+          "has an apostrophe as an export puts it before a formula: --unescape-formulas removes it";
+    } else if (layout.delimiter() == '\t'
+        && !isQuoted
+        && !DatabaseText.unescape(cell).equals(cell)) {
+      doubt =
+          "has a backslash sequence as databases write it: --null '\\N' or --null NULL converts it";
+    } else if (isQuoted && looksLikeRows(cell) && !layout.names().contains(Row.REASON)) {
+      doubt = "looks like several rows between stray quotes: --quote none reads quotes as text";
+    }
+    if (doubt != null) {
+      throw new CommandException(
+          "in line %s, %s %s, and --verbatim keeps the cell"
+              .formatted(line.number(), Notes.excerpt(cell), doubt));
+    }
   }
 
   /**
@@ -253,7 +266,7 @@ public final class CsvSource implements RowSource {
   /** Applies {@code --null}, and names the first cell that could have the other meaning. */
   private boolean meansNull(String cell, boolean isQuoted, long line) {
     if (!options.nulls().contains(cell)) {
-      if (!isQuoted && List.of("NA", "NULL", "\\N").contains(cell) && notes.isNew("bare " + cell)) {
+      if (!isQuoted && CsvSink.NULL_WORDS.contains(cell) && notes.isNew("bare " + cell)) {
         notes.print(
             "Warning: %1$s is read as text, as in line %2$s; --null %3$s reads it as no value."
                 .formatted(cell, line, cell.startsWith("N") ? cell : "'" + cell + "'"));
@@ -283,9 +296,7 @@ public final class CsvSource implements RowSource {
       cells.remove(earlier);
     }
     cells.add(0, first);
-    if (!options.isVerbatim()) {
-      cells.replaceAll(cell -> cell == null ? null : CsvSink.guardedUnlessNumber(cell));
-    }
+    cells.replaceAll(cell -> cell == null ? null : CsvSink.guardedUnlessNumber(cell));
     // A space is recognized as a delimiter only between quoted names.
     boolean needsTabs = layout.delimiter() == ' ' && options.delimiter() == null;
     return CsvSink.line(needsTabs ? '\t' : layout.delimiter(), cells, options.nulls());

@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
  * which they write null.
  */
 final class DatabaseNulls {
-  private static final Pattern BETWEEN_TABS =
-      Pattern.compile("(?m)\t(\\\\N|NULL)(?:\t|$)|^(\\\\N|NULL)\t");
+  private static final Pattern ESCAPED_NULL = Pattern.compile("(?m)\t\\\\N(\t|$)|^\\\\N\t");
+  private static final Pattern WORD_NULL = Pattern.compile("(?m)\tNULL(\t|$)|^NULL\t");
   private static final List<String> WORDS = List.of("\\N", "NULL");
 
   private DatabaseNulls() {}
@@ -27,15 +27,16 @@ final class DatabaseNulls {
     return !options.isVerbatim()
         && Objects.requireNonNullElse(options.delimiter(), '\t') == '\t'
         && WORDS.containsAll(options.nulls())
-        && (BETWEEN_TABS.matcher(sample).find()
-            || (options.nulls().contains("\\N") && sample.contains("\t")));
+        && (options.nulls().isEmpty()
+            ? ESCAPED_NULL.matcher(sample).find()
+            : options.nulls().contains("\\N")
+                ? sample.contains("\t")
+                : WORD_NULL.matcher(sample).find());
   }
 
-  /** Returns the string that means null in a file with escapes. */
-  static Set<String> withEscapes(String sample, CsvOptions options) {
-    return !options.nulls().isEmpty()
-        ? options.nulls()
-        : Set.of(Pattern.compile("(?m)(^|\t)\\\\N(\t|$)").matcher(sample).find() ? "\\N" : "NULL");
+  /** Returns the strings that mean null in a file with escapes. */
+  static Set<String> withEscapes(CsvOptions options) {
+    return options.nulls().isEmpty() ? Set.of("\\N") : options.nulls();
   }
 
   /** Returns the words for null that stand without quotes in a column of numbers or dates. */

@@ -88,7 +88,7 @@ class DatabaseFilesTest {
     assertThat(files.documents(name, "name phone"))
         .containsExactly("{'name':'a','phone':'new'}", "{'name':'b','phone':'2'}");
     assertThat(FileCommands.counts(ran)).as(ran.err()).containsExactly(3, 1, 1, 0);
-    assertThat(ran.err()).contains("rows that name no document", "were skipped (1)");
+    assertThat(ran.error()).contains("rows that name no document", "were skipped (1)");
   }
 
   /** The files are in the forms of mysql --batch, MySQL Workbench, and sqlite3 -header. */
@@ -127,13 +127,12 @@ class DatabaseFilesTest {
   }
 
   @Test
-  void givenARenamedColumnThatTheFileLacks_whenOnlyTheKeyIsLeft_thenTheImportFails()
-      throws IOException {
+  void givenARenamedColumnThatTheFileLacks_thenTheImportFails() throws IOException {
     String name = files.newName();
     files.load(name, "id,buyer\n1,Ann\n", "--create --key id").ok();
 
     assertThat(files.load(name, "id\n1\n", "--upsert --rename customer=buyer").err())
-        .contains("no column customer, which --rename names");
+        .contains("no column customer, which --rename or --ignore names");
   }
 
   @Test

@@ -93,7 +93,8 @@ class ImportExportTest {
       throws IOException {
     String copy = files.add(ALL_KINDS);
     files.export(source, flags);
-    files.cli.run("client import -c " + copy + " " + flags.split(" ")[0]).ok();
+    String guard = flags.contains("json") ? "" : " --unescape-formulas";
+    files.cli.run("client import -c " + copy + " " + flags.split(" ")[0] + guard).ok();
     assertThat(files.documents(copy, ALL_FIELDS))
         .hasSize(304)
         .isEqualTo(files.documents(source, ALL_FIELDS));
@@ -103,17 +104,22 @@ class ImportExportTest {
   void givenAKeyAndEveryKindOfValue_whenImportedTwice_thenTheRowsExist() throws IOException {
     String copy = files.add(ALL_KINDS.replaceFirst("n: Int", "n: Int @key"));
     String file = files.export(source, "--format csv --filter {\"n\":{\"_lt\":0}}");
-    files.load(copy, file, "").ok();
-    assertThat(counts(files.load(copy, file, "").ok())).containsExactly(4, 0, 4, 0);
+    files.load(copy, file, "--unescape-formulas").ok();
+    assertThat(counts(files.load(copy, file, "--unescape-formulas").ok()))
+        .containsExactly(4, 0, 4, 0);
   }
 
   @Test
   void givenAPipeOfGzip_thenItIsImported_unlessItIsTruncated() throws IOException {
     String copy = files.add(ALL_KINDS);
     byte[] packed = files.cli.run("client export --gzip --format csv -c " + source).ok().out();
-    assertThat(files.load(copy, Arrays.copyOf(packed, packed.length - 9), "").error())
+    assertThat(
+            files
+                .load(copy, Arrays.copyOf(packed, packed.length - 9), "--unescape-formulas")
+                .error())
         .contains("truncated");
-    assertThat(counts(files.load(copy, packed, "").ok())).containsExactly(304, 304, 0, 0);
+    assertThat(counts(files.load(copy, packed, "--unescape-formulas").ok()))
+        .containsExactly(304, 304, 0, 0);
   }
 
   @Test
@@ -309,7 +315,7 @@ class ImportExportTest {
   void givenEveryKindOfValue_whenImportedInAnotherFormat_thenTheRowsAreRecognized()
       throws IOException {
     String copy = files.add(ALL_KINDS + " rowID: String @generated");
-    files.load(copy, files.export(source, "--format csv"), "").ok();
+    files.load(copy, files.export(source, "--format csv"), "--unescape-formulas").ok();
     assertThat(counts(files.load(copy, files.export(source, ""), "--skip-existing").ok()))
         .containsExactly(304, 0, 304, 0);
   }

@@ -241,6 +241,10 @@ class NamedChangesTest {
         "type Staff @policy(id: \"%s\", resource: \"e\") {k: Int @key pay: Int @permission(read: \"pay\")}";
     files.cli.run(utf8(sdl.formatted(policy)), "client schema add -").ok();
     files.load("Staff", "k,pay\n1,7000\n", "-i ann.json").ok();
+    assertThat(files.cli.run("client export -c Staff staff.csv").error())
+        .contains("documents are hidden from you", "--partial");
+    assertThat(files.folder.resolve("staff.csv")).doesNotExist();
+    assertThat(files.export("Staff", "--partial")).isEmpty();
     String docId =
         files.export("Staff", "-i ann.json --format csv --fields _docID").lines().toList().get(1);
     files
@@ -250,9 +254,11 @@ class NamedChangesTest {
                 + docId)
         .ok();
 
-    var hidden = files.cli.run("client export --format csv -c Staff").ok();
+    var hidden = files.cli.run("client export --format csv -c Staff --partial").ok();
 
-    assertThat(hidden.err()).contains("pay is protected, and its empty values (1)");
+    assertThat(files.cli.run("client export -c Staff").error())
+        .contains("values of pay are hidden");
+    assertThat(files.export("Staff", "--fields k")).isEqualTo("{\"k\":1}\n");
     assertThat(files.load("Staff", hidden.out(), "-i ann.json --upsert").error())
         .contains("may have hidden it");
     assertThat(files.export("Staff", "-i ann.json")).contains("7000");
@@ -298,9 +304,10 @@ class NamedChangesTest {
   }
 
   @Test
-  void givenASplitTableOfPandas_whenImported_thenAWarningNamesTheOrientation() {
+  void givenASplitTableOfPandas_whenImported_thenItStopsAndNamesTheOrientation() {
     String file = "{\"columns\":[\"a\"],\"index\":[0],\"data\":[[1]]}";
-    assertThat(files.load(files.newName(), file, "--create").ok().err()).contains("orient=");
+    assertThat(files.load(files.newName(), file, "--create").error()).contains("orient=");
+    files.load(files.newName(), file, "--create --format ndjson").ok();
   }
 
   @Test

@@ -54,8 +54,7 @@ class RepeatedImportTest {
                     "Foal",
                     "name,dam\na," + stored + "\nb,bae-00000000-0000-5000-8000-000000000001\n",
                     "")
-                .ok()
-                .err())
+                .error())
         .contains("line 3 names no document of Dam (rows: 1)");
   }
 
@@ -119,7 +118,7 @@ class RepeatedImportTest {
   }
 
   @Test
-  void givenANewRowWithTheFirstValuesOfAChangedDocument_thenAWarningCountsIt() {
+  void givenANewRowWithTheFirstValuesOfAChangedDocument_thenTheImportFails() {
     String name = imported(PLAIN);
     files
         .cli
@@ -129,7 +128,7 @@ class RepeatedImportTest {
             "client query --fail -")
         .ok();
 
-    assertThat(files.load(name, FILE, "--match item --upsert").err())
+    assertThat(files.load(name, FILE, "--match item --upsert").error())
         .contains("new rows were not added (1)");
   }
 
@@ -138,8 +137,8 @@ class RepeatedImportTest {
     assertThat(
             files
                 .load(files.newName(), "a\tb\tn\nx\t\"big\t1\ny\t5\"\t2\nz\tok\t3\n", "--create")
-                .err())
-        .contains("line 2 looks like several rows");
+                .error())
+        .contains("line 2", "looks like several rows", "--quote none", "--verbatim");
     assertThat(
             files.load(files.newName(), "{\"at\":\"2026-01-31T10:00:00.000Z\"}", "--create").err())
         .contains("in another notation");
@@ -318,13 +317,20 @@ class RepeatedImportTest {
 
   @ParameterizedTest
   @CsvSource({"001,1", "100,100.0", "65a000000000000000000002,ObjectId(65a000000000000000000002)"})
-  void givenACodeInAnotherNotation_whenUpserted_thenItIsNamed(String stored, String saved) {
+  void givenACodeInAnotherNotation_whenUpserted_thenItStops(String stored, String saved)
+      throws IOException {
     String name = files.add("sku: String @key zip: String");
     String file = "sku,zip\n" + stored + ",01234\n";
     files.load(name, file, "").ok();
     assertThat(files.load(name, file, "--upsert").ok().err()).doesNotContain("Warning");
-    assertThat(files.load(name, "sku,zip\n" + saved + ",1234\n", "--upsert").ok().err())
-        .contains("sku, line 2 has the stored \"" + stored, "zip, line 2 has the stored \"01234");
+    String edited = "sku,zip\n" + saved + ",01234\n";
+    assertThat(files.load(name, edited, "--upsert").error())
+        .contains("sku, line 2 has the stored \"" + stored, "--verbatim");
+    assertThat(files.load(name, file.replace(",0", ","), "--upsert").error())
+        .contains("zip, line 2 has the stored \"01234");
+    assertThat(files.documents(name, "zip")).containsExactly("{'zip':'01234'}");
+    files.load(name, edited, "--upsert --verbatim").ok();
+    assertThat(files.documents(name, "sku")).hasSize(2);
   }
 
   @ParameterizedTest
@@ -362,7 +368,7 @@ class RepeatedImportTest {
       Files.writeString(files.folder.resolve(file), FILE);
       files.cli.run(command + file).ok();
     }
-    assertThat(files.cli.run(command + "feb.csv").ok().err())
+    assertThat(files.cli.run(command + "feb.csv").error())
         .contains("not added again (2)", "another name");
     assertThat(rows(name)).hasSize(4);
   }
@@ -387,9 +393,8 @@ class RepeatedImportTest {
     String file = "qty,item\n1,\"NA\"\n2,NA\nx,\"NA\"\n";
     assertThat(files.load(name, file, "--null NA").error()).contains("\"x\" is not an integer");
     String rejects = Files.readString(files.folder.resolve(name + ".rejects.csv"));
-    assertThat(files.load(name, rejects.replace(",x,", ",3,"), "--null NA").ok().err())
-        .doesNotContain("Apostrophes");
-    assertThat(rows(name)).containsExactly(",2", "NA,1", "NA,3");
+    files.load(name, rejects.replace(",x,", ",3,"), "--null NA").ok();
+    assertThat(rows(name)).containsExactly("\"NA\",1", "\"NA\",3", ",2");
     assertThat(files.load(name, "qty,item\n2,NA\n", "--upsert").ok().err()).contains("--null NA");
   }
 
@@ -435,7 +440,7 @@ class RepeatedImportTest {
   void givenJsonOfPandas_whenImported_thenRowsAreNumberedAndColumnsAreReported() {
     assertThat(files.load(files.add(PLAIN), "[{\"qty\":1},{\"qty\":1}]", "").error())
         .contains("line 1, row 2: the row equals line 1, row 1");
-    assertThat(files.load(files.newName(), "{\"qty\":{\"0\":1,\"1\":2}}", "--create").ok().err())
+    assertThat(files.load(files.newName(), "{\"qty\":{\"0\":1,\"1\":2}}", "--create").error())
         .contains("orient=\"records\"");
   }
 }

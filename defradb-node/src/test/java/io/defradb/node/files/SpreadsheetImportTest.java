@@ -49,7 +49,6 @@ class SpreadsheetImportTest {
         PLAIN.replace("\n", "\r\n"),
         PLAIN.replace("\n", "\r"),
         PLAIN.replace(",", "\t"),
-        PLAIN.replace(",", " , "),
         PLAIN.replace("\n", ",,\n") + ",,,,\n\n  \n",
         PLAIN.replaceAll("[^,\n]+", "\"$0\"") + "\"\",\"\",\"\"\n",
         "\ufeffsep=|\n" + PLAIN.replace(",", "|"),
@@ -274,9 +273,9 @@ class SpreadsheetImportTest {
         10115,+4917654321,172.160.100.200,1,8.75,3,-9007199254740993,false,n/a
         """;
     assertThat(files.load(name, file, "").error()).contains("--create");
-    assertThat(files.load(name, file, "--create").ok().err())
-        .contains("price: String @decimal", "long: String @decimal", "ratio: Float")
-        .contains("mixed is a String because of \"n/a\" in line 3");
+    assertThat(files.load(name, file, "--create").error()).contains("mixed has \"n/a\" in line 3");
+    assertThat(files.load(name, file, "--create --types mixed:String").ok().err())
+        .contains("price: String @decimal", "long: String @decimal", "ratio: Float");
     assertThat(files.documents(name, "zipCode phone ip long price count ok mixed"))
         .containsExactly(
             "{'count':-9007199254740993,'ip':'172.160.100.200','long':'1','mixed':'n/a','ok':false,"
@@ -293,7 +292,7 @@ class SpreadsheetImportTest {
           a,b/1,2/3/4/5              | --delimiter
           name/Smith, Jo/Doe, Jane   | --skip 0 or --skip 1
           a,,,d/w,x,y,z/s,t,u,v      | --skip 0 or --skip 1
-          item,weight/,kg/a,1/b,2    | could be a unit
+          item,weight/,kg/a,1/b,2    | a row of units
           item,item!/a,b             | both fill the field item
           """)
   void givenAnUnclearTable_thenNoCollectionIsCreated(String lines, String cause) {
@@ -322,8 +321,17 @@ class SpreadsheetImportTest {
         "Unnamed: 0,a,b/0,x y,1/1,z,2"
       })
   void givenAHeaderOfPandasOrR_thenAllRowsAreStored(String lines) throws IOException {
-    for (String name : List.of(files.add("a: String b: Int"), files.newName())) {
-      files.load(name, lines.replace('/', '\n').replace('\'', '"'), "--create").ok();
+    String file = lines.replace('/', '\n').replace('\'', '"');
+    String existing = files.add("a: String b: Int");
+    String created = files.newName();
+    assertThat(files.load(existing, file, "").error()).contains("has no field for", "--ignore");
+    String index = file.startsWith("Unnamed") ? "Unnamed: 0" : "column1";
+    files
+        .cli
+        .run(utf8(file), List.of("client", "import", "-", "-c", existing, "--ignore", index))
+        .ok();
+    files.load(created, file, "--create").ok();
+    for (String name : List.of(existing, created)) {
       assertThat(files.documents(name, "a b"))
           .containsExactly("{'a':'x y','b':1}", "{'a':'z','b':2}");
     }
@@ -345,14 +353,10 @@ class SpreadsheetImportTest {
 
   @ParameterizedTest
   @CsvSource({
-    "Int,00420",
-    "Int,+4655501",
-    "Int,12E3",
-    "Int,555 123",
+    "Float,+4655501",
     "Float,1.10",
     "Float,1.125",
     "Float,4.00638E+12",
-    "String @decimal,007",
     "Boolean,NO",
     "DateTime,20240102"
   })

@@ -52,10 +52,10 @@ class SchemaCommandsTest {
   }
 
   @Test
-  void givenWholeTypesWithARemovedIndex_whenExtended_thenAWarningNamesIt() {
+  void givenWholeTypesWithARemovedIndex_whenExtended_thenTheCommandFailsAndNamesIt() {
     cli.run(utf8("type User { age: Int @index }"), "client schema add -").ok();
 
-    assertThat(cli.run("client schema add --extend -f schema.graphql").ok().err())
+    assertThat(cli.run("client schema add --extend -f schema.graphql").error())
         .contains("Remove the index User(age).");
   }
 

@@ -25,6 +25,7 @@ final class SnapshotEndpoint implements Endpoint {
   private static final String STRING = "{\"type\":\"string\"}";
   private static final String INTEGER = "{\"type\":\"integer\"}";
   private static final String VIEW = "view";
+  private static final String OMISSIONS = "omissions";
   private static final int NAMES_MAX = 1000;
 
   private static final String LINE_SCHEMA =
@@ -34,7 +35,8 @@ final class SnapshotEndpoint implements Endpoint {
       "schemaVersionID":{"type":"string"},"docID":{"type":"string"},"cid":{"type":"string"},
       "height":{"type":"integer"},"heads":{"type":"array","items":{"type":"string"}},
       "document":{"type":"object"},"op":{"type":"string"},"before":{"type":"object"},
-      "end":{"type":"boolean"},"count":{"type":"integer"}}}\
+      "end":{"type":"boolean"},"count":{"type":"integer"},"lacksDocuments":{"type":"boolean"},
+      "hiddenFields":{"type":"array","items":{"type":"string"}}}}\
       """;
 
   private final Feed feed;
@@ -61,6 +63,10 @@ final class SnapshotEndpoint implements Endpoint {
         .query("deletedAfter", "include documents deleted after this seq", INTEGER)
         .query(VIEW, "the filter of a copy; documents outside it count as deleted", STRING)
         .query("limit", "maximum number of documents", INTEGER)
+        .query(
+            OMISSIONS,
+            "report what is hidden or evicted in the last line",
+            "{\"type\":\"boolean\"}")
         .answers(ReadChangesEndpoint.LINES, LINE_SCHEMA)
         .codedErrors();
   }
@@ -86,10 +92,11 @@ final class SnapshotEndpoint implements Endpoint {
             FilterParameter.of(parameters, graphqlParser),
             FilterParameter.named(VIEW, parameters, graphqlParser));
     long limit = parameters.number("limit", Long.MAX_VALUE, 1, Long.MAX_VALUE);
+    boolean reportsOmissions = call.queryFlag(OMISSIONS);
     return Response.stream(
         ReadChangesEndpoint.LINES,
-        call.documentStream(
-            () -> new DocumentLines(feed.snapshot(query, call.principal()), limit)));
+        call.documentStream(() ->
+            new DocumentLines(feed.snapshot(query, call.principal()), limit, reportsOmissions)));
   }
 
   private static SnapshotQuery.@Nullable After after(Parameters parameters) {
@@ -111,11 +118,13 @@ final class SnapshotEndpoint implements Endpoint {
   private static final class DocumentLines implements StreamSource {
     private final SnapshotReader reader;
     private final long limit;
+    private final boolean reportsOmissions;
     private boolean isBegun;
 
-    DocumentLines(SnapshotReader reader, long limit) {
+    DocumentLines(SnapshotReader reader, long limit, boolean reportsOmissions) {
       this.reader = reader;
       this.limit = limit;
+      this.reportsOmissions = reportsOmissions;
     }
 
     @Override
@@ -151,7 +160,19 @@ final class SnapshotEndpoint implements Endpoint {
         }
         return Progress.MORE;
       }
-      out.write("{\"end\":true,\"count\":" + reader.count() + "}\n");
+      var last =
+          new JsonWriter()
+              .beginObject()
+              .name("end")
+              .bool(true)
+              .name("count")
+              .number(reader.count());
+      if (reportsOmissions) {
+        last.name("lacksDocuments").bool(reader.lacksDocuments());
+        reader.hiddenFields().forEach(last.name("hiddenFields").beginArray()::string);
+        last.endArray();
+      }
+      out.write(last.endObject()).write("\n");
       return Progress.END;
     }
 

@@ -1,5 +1,8 @@
 package io.defradb.db.feed;
 
+import io.defradb.db.retention.policy.Forgotten;
+import java.util.Collections;
+import java.util.TreeSet;
 import io.defradb.acp.DocumentAccess;
 import io.defradb.acp.Principal;
 import io.defradb.db.CommitReader.Tip;
@@ -47,6 +50,7 @@ public final class SnapshotReader implements AutoCloseable {
   private final Map<String, DocumentFilter.Test> tests;
   private final Map<String, DocumentFilter.Test> viewTests;
   private final JsonWriter json = new JsonWriter();
+  private final Set<String> hiddenFields = new TreeSet<>();
   private int current = -1;
   private @Nullable DocumentCursor cursor;
   private @Nullable VersionFields fields;
@@ -107,6 +111,22 @@ public final class SnapshotReader implements AutoCloseable {
   /** Returns the number of documents passed to sinks. */
   public long count() {
     return count;
+  }
+
+  /** Returns whether a policy or an eviction keeps documents out. It counts all protected ones. */
+  public boolean lacksDocuments() {
+    return collections().stream()
+        .anyMatch(it ->
+            new Forgotten(transaction, it).lacksEvicted()
+                || (it.policy() != null
+                    && !principal.isTrusted()
+                    && transaction.documents(principal).countStored(it, false)
+                        < transaction.documents(Principal.NODE).countStored(it, false)));
+  }
+
+  /** Returns the names of the fields that were hidden in a document so far. */
+  public Set<String> hiddenFields() {
+    return Collections.unmodifiableSet(hiddenFields);
   }
 
   /**
@@ -260,6 +280,9 @@ public final class SnapshotReader implements AutoCloseable {
       FieldKind kind = fields == null ? null : fields.kinds().get(field.name());
       if (!field.isStored() || kind == null) {
         continue;
+      }
+      if (document.isHidden(i)) {
+        hiddenFields.add(field.name());
       }
       Bytes cbor = document.cbor(i);
       if (!cbor.equals(ValueCbor.NULL)) {
