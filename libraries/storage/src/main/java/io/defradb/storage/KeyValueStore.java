@@ -17,9 +17,16 @@ public interface KeyValueStore extends AutoCloseable {
    */
   String FULL_DISK = "no space left on device";
 
-  /** Failures that an acknowledged write survives. OS: a process crash; SYNC: a power cut, too. */
+  /** The failures that a write survives when it returns. */
   enum Durability {
+    /**
+     * A crash of the process. The write counts as acknowledged only from the next sync on, so its
+     * earlier loss is not {@linkplain #hasLostWrites reported}.
+     */
+    DEFERRED,
+    /** A crash of the process. */
     OS,
+    /** A power failure, too. */
     SYNC
   }
 

@@ -195,7 +195,7 @@ final class GroupCommitter {
       return Durability.SYNC;
     }
     return accepted.members.stream().allMatch(it -> it.encoded.transaction().isRepeatable())
-        ? Durability.OS
+        ? Durability.DEFERRED
         : durability;
   }
 

@@ -1,6 +1,7 @@
 package io.defradb.storage.rocksdb;
 
 import io.defradb.file.FileSync;
+import io.defradb.storage.KeyValueStore.Durability;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -33,6 +34,9 @@ final class AcknowledgedWrites implements AutoCloseable {
   private long written;
   private long synced;
 
+  /** The last write with data, which may be deferred and therefore not acknowledged yet. */
+  private long stored;
+
   /**
    * The content of the file.
    *
@@ -54,6 +58,7 @@ final class AcknowledgedWrites implements AutoCloseable {
     this.file = file;
     this.written = sequence;
     this.synced = sequence;
+    this.stored = sequence;
   }
 
   /** Reads the mark. Returns null if there is none, as in the stores of earlier versions. */
@@ -102,14 +107,18 @@ final class AcknowledgedWrites implements AutoCloseable {
     }
   }
 
-  synchronized long written() {
-    return written;
+  synchronized long stored() {
+    return stored;
   }
 
   /** Records that all writes up to a sequence number are stored. */
-  synchronized void note(long sequence, boolean isSynced) {
+  synchronized void note(long sequence, Durability durability) {
+    stored = Math.max(stored, sequence);
+    if (durability == Durability.DEFERRED) {
+      return;
+    }
     written = Math.max(written, sequence);
-    synced = isSynced ? Math.max(synced, sequence) : synced;
+    synced = durability == Durability.SYNC ? Math.max(synced, sequence) : synced;
     try {
       file.seek(0);
       file.write(numbers.clear().putLong(written).putLong(synced).array());
@@ -118,10 +127,10 @@ final class AcknowledgedWrites implements AutoCloseable {
     }
   }
 
-  /** Records that the acknowledged writes up to a sequence number are synced. */
+  /** Records that the writes up to a sequence number are synced. */
   synchronized void noteSynced(long sequence) {
-    if (Math.min(written, sequence) > synced) {
-      note(Math.min(written, sequence), true);
+    if (Math.min(stored, sequence) > synced) {
+      note(Math.min(stored, sequence), Durability.SYNC);
     }
   }
 

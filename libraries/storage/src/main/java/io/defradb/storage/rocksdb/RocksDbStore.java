@@ -125,7 +125,7 @@ public final class RocksDbStore implements KeyValueStore {
       instance.write(encoded, durability);
       long sequence = before + batch.operations().size();
       if (hasData(batch)) {
-        recovery.acknowledged().note(sequence, durability == Durability.SYNC);
+        recovery.acknowledged().note(sequence, durability);
       }
       if (durability == Durability.SYNC) {
         logSync.noteSynced(sequence);
@@ -263,9 +263,9 @@ public final class RocksDbStore implements KeyValueStore {
   @Override
   public void flush() {
     change(instance -> {
-      long written = recovery.acknowledged().written();
+      long stored = recovery.acknowledged().stored();
       instance.flush();
-      recovery.acknowledged().note(written, true);
+      recovery.acknowledged().note(stored, Durability.SYNC);
     });
   }
 

@@ -178,7 +178,7 @@ class DamagedLogTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(names = {"OS", "SYNC"})
   void givenAMissingLog_whenTheLossIsAccepted_thenTheEarlierWritesRemainAndItIsRecorded(
       Durability durability) throws IOException {
     Path killed = killed(durability);
@@ -254,6 +254,26 @@ class DamagedLogTest {
     flip(log(killed), Files.size(log(killed)) / 2);
 
     assertRefused(killed, BOOT);
+  }
+
+  @Test
+  void givenDeferredWritesThatAPowerFailureTook_whenOpened_thenNoLossIsReported()
+      throws IOException {
+    Path killed = killed(Durability.DEFERRED, WRITES - 5);
+    truncate(log(killed), Files.size(log(killed)) - 5000);
+
+    try (KeyValueStore store = open(killed, NEXT_BOOT, false)) {
+      assertThat(count(store, POINT)).isEqualTo(WRITES - 3);
+      assertThat(store.hasLostWrites()).isFalse();
+    }
+  }
+
+  @Test
+  void givenDeferredWritesThatWereSynced_whenTheyAreMissing_thenItIsRefused() throws IOException {
+    Path killed = killed(Durability.DEFERRED, WRITES);
+    truncate(log(killed), Files.size(log(killed)) - 5000);
+
+    assertRefused(killed, NEXT_BOOT);
   }
 
   @ParameterizedTest
