@@ -3,7 +3,7 @@ import type { Block } from "./block.js";
 import { compareBytes } from "./bytes.js";
 import { InvalidCommitError, UnsupportedError } from "./errors.js";
 import { type FieldType, Kind, type Type } from "./type.js";
-import { decodeValue, deriveDocID, type Encoded, NULL, toCbor } from "./value.js";
+import { decodeValue, deriveDocID, deriveFormerDocID, type Encoded, NULL, toCbor } from "./value.js";
 
 /** A newest block of a field or document. */
 export interface Head {
@@ -229,13 +229,13 @@ async function requireOfType(root: Block, type: Type, load: Load): Promise<void>
   for (const { name, link } of root.links) {
     content.set(name, (await load(link))?.data ?? NULL);
   }
-  let docID: string | undefined;
+  let docIDs: string[] = [];
   try {
-    docID = deriveDocID(type, content);
+    docIDs = [deriveDocID(type, content), deriveFormerDocID(type, content)];
   } catch {
     // A value does not have the kind of its field.
   }
-  if (docID !== root.docID) {
+  if (!docIDs.includes(root.docID)) {
     throw new InvalidCommitError(`the document does not belong to the collection ${type.name}`);
   }
 }

@@ -4,9 +4,6 @@ import { cidsOf } from "./document.js";
 import type { StoredDocument } from "./store.js";
 import { isNull, NULL } from "./value.js";
 
-/** A key with first values of counters is created by three commits. */
-const HEIGHT_WITH_COUNTERS = 3n;
-
 /** How a merge has changed the effect of local writes that the other authors had not seen. */
 export interface Loss {
   fields: string[];
@@ -25,11 +22,8 @@ export function lossOf(
   }
   const lost = overwrittenFields(before, after);
   if (commits.some(({ priority }) => priority <= after.ownHeight)) {
-    const counters = after.ownHeight === HEIGHT_WITH_COUNTERS ? countersOf(before) : [];
-    const areEqual = commits.every(({ priority }) => priority >= HEIGHT_WITH_COUNTERS);
-    const fields = [...new Set([...differingRegisters(before, merged), ...counters, ...lost])];
-    const result = areEqual ? "equal first values of counters count once" : "counters are added";
-    const message = `another peer has created this key too; the values are merged, and ${result}`;
+    const fields = [...new Set([...differingRegisters(before, merged), ...lost])];
+    const message = "another peer has created this key too, and the values are merged";
     return fields.length > 0 ? { fields, message } : undefined;
   }
   const message =
@@ -52,10 +46,6 @@ function deletionOf(
   }
   const message = "this browser's delete also removes what another peer has created with this key";
   return commits.some(({ heads }) => heads.length === 0) ? { fields: [], message } : undefined;
-}
-
-function countersOf({ fields }: StoredDocument): string[] {
-  return [...fields].filter(([, field]) => field.sumKind !== undefined).map(([name]) => name);
 }
 
 function overwrittenFields(before: StoredDocument, after: StoredDocument): string[] {

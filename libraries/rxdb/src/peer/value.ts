@@ -18,6 +18,7 @@ const ELEMENTS: Record<number, number | undefined> = {
   ...{ 18: Kind.BOOLEAN, 19: Kind.INT, 20: Kind.FLOAT, 21: Kind.STRING, 22: Kind.FLOAT32 },
 };
 const FIRST_NILLABLE_LIST = 18;
+const ZERO_TIME = "0001-01-01T00:00:00Z";
 
 const NAMESPACE = hexToBytes("c94acbfadd5340d097f329ce16c333fc");
 const DOC_ID = /^bae-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
@@ -131,28 +132,41 @@ function shortestSingle(value: number): number | undefined {
 }
 
 /** Returns the bytes from which a DocID is derived, without the collection's ID. */
-export function contentOf(type: Type, values: Encoded): Uint8Array {
+export function contentOf(type: Type, values: Encoded, hashed = hashedValue): Uint8Array {
   const entries = [...values]
     .filter(([, data]) => !isNull(data))
-    .map(([name, data]) => [toCbor(name), hashedValue(type.fields.get(name), data)] as const)
+    .map(([name, data]) => [toCbor(name), hashed(type.fields.get(name), data)] as const)
     .sort(([one], [other]) => compareBytes(one, other));
   const header = toCbor(BigInt(entries.length));
   header[0] = (header[0] as number) | 0xa0; // the count of a map instead of an integer
   return join([header, ...entries.flat()]);
 }
 
-/** The Go node hashes only the length of a list with nulls, and null for the start of year 1. */
 function hashedValue(field: FieldType | undefined, data: Uint8Array): Uint8Array {
+  return field?.kind === Kind.DATE_TIME && cbor.decode(data) === ZERO_TIME ? NULL : data;
+}
+
+/** The Go node hashes only the length of a list with nulls, and null for the start of year 1. */
+function formerValue(field: FieldType | undefined, data: Uint8Array): Uint8Array {
   if (field !== undefined && field.kind >= FIRST_NILLABLE_LIST) {
     return toCbor((cbor.decode(data) as unknown[]).map(() => ({})));
   }
   const time: string = field?.kind === Kind.DATE_TIME ? cbor.decode(data) : "";
-  const isZero = !time.includes(".") && Date.parse(time) === Date.parse("0001-01-01T00:00:00Z");
+  const isZero = !time.includes(".") && Date.parse(time) === Date.parse(ZERO_TIME);
   return isZero ? NULL : data;
 }
 
 export function deriveDocID(type: Type, values: Encoded): string {
-  const name = cidOf(join([contentOf(type, values), utf8(type.id)]), RAW);
+  return hashOf(type, contentOf(type, values));
+}
+
+/** Returns the DocID that the Go node derives. Different lists of one length share it. */
+export function deriveFormerDocID(type: Type, values: Encoded): string {
+  return hashOf(type, contentOf(type, values, formerValue));
+}
+
+function hashOf(type: Type, content: Uint8Array): string {
+  const name = cidOf(join([content, utf8(type.id)]), RAW);
   const uuid = sha1(join([NAMESPACE, utf8(name)])).slice(0, 16);
   uuid[6] = ((uuid[6] as number) & 0x0f) | 0x50;
   uuid[8] = ((uuid[8] as number) & 0x3f) | 0x80;

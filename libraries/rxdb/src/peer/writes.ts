@@ -1,12 +1,13 @@
 import type { Values } from "../values.js";
 import { Author, completed, identify } from "./author.js";
+import { compareBytes } from "./bytes.js";
 import { amountOf, cidsOf, valuesOf } from "./document.js";
 import { UnsupportedError } from "./errors.js";
 import type { Signer } from "./identity.js";
 import { changeOf, dataOf, keyOf, newDocument, type Replica } from "./replica.js";
 import type { Change, StoredDocument } from "./store.js";
 import { type FieldType, GENERATION, hasGenerations, Kind, type Type } from "./type.js";
-import { deriveDocID, type Encoded, encodeValue, isNull, NULL, toCbor } from "./value.js";
+import { deriveDocID, deriveFormerDocID, type Encoded, elementKind, encodeValue, isNull, NULL, toCbor } from "./value.js";
 
 /** A node rejects a greater block, and a commit must fit into one of its messages. */
 const VALUE_BYTES_MAX = 4_000_000;
@@ -46,6 +47,9 @@ export class Writes {
     if (key && others.some((it) => !it.isDeleted && keyOf(type, dataOf(it)) === key)) {
       throw new Error("a document with this key exists");
     }
+    if (!key) {
+      await this.requireNoFormer(values, identity.docID);
+    }
     const used = new Set(others.filter((it) => it.heads.length > 0).map(({ docID }) => docID));
     const deleted = hasGenerations(type) ? others.filter((it) => it.isDeleted) : [];
     const generations = deleted.map((it) => Number(valuesOf(it, type, [GENERATION])[GENERATION]));
@@ -58,7 +62,7 @@ export class Writes {
     }
     const document = newDocument(type, identity.docID);
     const change = await this.commit(document, values, (it) =>
-      it.create(document, values, identity.content),
+      it.create(document, values, identity.content, encoded),
     );
     document.ownHeight = document.heads[0]?.height ?? 0n;
     return { ...change, predecessors: predecessorsOf(type, document) };
@@ -83,6 +87,21 @@ export class Writes {
 
   delete(document: StoredDocument): Promise<Change> {
     return this.commit(document, new Map(), (author) => author.delete(document));
+  }
+
+  /** Throws if a document has these values under the DocID that the Go node derives. */
+  private async requireNoFormer(values: Encoded, docID: string): Promise<void> {
+    const former = deriveFormerDocID(this.type, values);
+    const stored = former === docID ? [] : await this.replica.documents(this.type, [former]);
+    const isEqual = ({ fields }: StoredDocument) =>
+      [...values].every(([name, data]) => {
+        const field = this.type.fields.get(name) as FieldType;
+        const isList = elementKind(field) !== field.kind;
+        return !isList || compareBytes(fields.get(name)?.data ?? NULL, data) === 0;
+      });
+    if (stored.some((it) => it.heads.length > 0 && isEqual(it))) {
+      throw new Error("a document with these values exists, or was deleted");
+    }
   }
 
   private encode(values: Values): Encoded {

@@ -20,13 +20,13 @@ export default function commitTests(): void {
     await tab.goOffline();
 
     const first = await tab.insert({ id: "a", title: "Tea", at: "2027-01-02T03:04:05.600Z" });
-    await tab.insert({ id: "b", votes: 20 });
+    await tab.insert({ id: "b" });
     await tab.patch("b", { title: "Rice" });
     await tab.remove("a");
     const again = await tab.insert({ id: "a", title: "Green tea" });
     for (const mutation of [
       `create_${type}(input: {id: "a", title: "Tea", at: "2027-01-02T03:04:05.6Z"})`,
-      `create_${type}(input: {id: "b", votes: 20})`,
+      `create_${type}(input: {id: "b"})`,
       `update_${type}(filter: {id: {_eq: "b"}}, input: {title: "Rice"})`,
       `delete_${type}(filter: {id: {_eq: "a"}})`,
       `create_${type}(input: {id: "a", title: "Green tea"})`,
@@ -41,7 +41,7 @@ export default function commitTests(): void {
     await tab.goOnline();
     assert.deepEqual(await world.converged(type, tab), [
       { id: "a", title: "Green tea", votes: 0 },
-      { id: "b", title: "Rice", votes: 20 },
+      { id: "b", title: "Rice", votes: 0 },
     ]);
   });
 
@@ -64,6 +64,22 @@ export default function commitTests(): void {
       /notes: the RxDB schema has no such field/,
     );
     await assert.rejects(tab.insert({ docID: "mine" }), /use peer.create/);
+  });
+
+  it("gives lists of one length the different DocIDs of a node", async () => {
+    const type = await world.addType("list: [String]", "", "");
+    const properties = { list: { type: "array" } };
+    const tab = await world.join(type, { primaryKey: "docID", properties });
+    await tab.goOffline();
+
+    const soup = await tab.run((app) => app.peer.create(app.items, { list: ["soup"] }));
+    const tea = await tab.run((app) => app.peer.create(app.items, { list: ["tea"] }));
+    const [created] = await node.query(
+      `mutation { create_${type}(input: {list: ["tea"]}) { _docID } }`,
+    );
+
+    assert.notEqual(soup, tea);
+    assert.equal(tea, created._docID);
   });
 
   it("stores each value exactly, or rejects the write", async () => {
@@ -188,29 +204,24 @@ export default function commitTests(): void {
   it("finds an existing key at its first write, and reports a key that was created twice", async () => {
     const type = await world.addType();
     const create = (id: string) =>
-      node.query(`mutation { create_${type}(input: {id: "${id}", votes: 5}) { id } }`);
+      node.query(`mutation { create_${type}(input: {id: "${id}", title: "node", votes: 5}) { id } }`);
     await create("a");
     const tab = await (await world.newTab(type)).load();
 
     await assert.rejects(tab.insert({ id: "a", votes: 1 }), /CONFLICT/);
     await tab.goOffline();
-    await Promise.all([create("b"), tab.insert({ id: "b", votes: 1 })]);
+    await Promise.all([create("b"), tab.insert({ id: "b", title: "tab", votes: 1 })]);
     await Promise.all([create("c"), tab.insert({ id: "c", votes: 5 })]);
     await Promise.all([create("d"), tab.insert({ id: "d" }).then(() => tab.vote("d"))]);
     await tab.goOnline();
 
     assert.deepEqual(
       (await world.converged(type, tab)).map(({ votes }) => votes),
-      [5, 6, 5, 6],
+      [5, 6, 10, 6],
     );
     assert.deepEqual(
-      (await tab.problems())
-        .map(({ key, message }) => [key, /added|once/.exec(message)?.[0]])
-        .sort(),
-      [
-        ["b", "added"],
-        ["c", "once"],
-      ],
+      (await tab.problems()).map(({ key }) => key),
+      ["b"],
     );
   });
 

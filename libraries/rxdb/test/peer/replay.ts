@@ -13,7 +13,7 @@ import { type DocumentState, emptyState, merge, valuesOf } from "../../dist/peer
 import { signerOf } from "../../dist/peer/identity.js";
 import { type FieldType, Kind, type Type } from "../../dist/peer/type.js";
 import {
-  deriveDocID,
+  deriveFormerDocID,
   type Encoded,
   elementKind,
   encodeValue,
@@ -132,7 +132,7 @@ export function docids(text: string) {
       const encoded = [...values].map(([field, data]) => [field, bytesToHex(data)]);
       expect(name, Object.fromEntries(encoded), fieldDeltas);
     }
-    expect(name, deriveDocID(type, values ?? new Map(deltas)), docID);
+    expect(name, deriveFormerDocID(type, values ?? new Map(deltas)), docID);
   }
   return { checked: cases.length, stricter };
 }
@@ -279,13 +279,13 @@ async function replay(vector: Vector, known: Map<string, Block>): Promise<void> 
     const state = nodeOf(step.node).state(step.docID);
     if (step.op === "create") {
       const all = completed(type, values);
-      expect(vector.name, identify(type, all, 0).docID, step.docID);
+      expect(vector.name, deriveFormerDocID(type, all), step.docID);
       for (const [name, value] of Object.entries(parse(step.doc))) {
         if (value === YEAR_ONE) {
           all.set(name, NULL);
         }
       }
-      await author.create(state, all, all);
+      await author.create(state, all, all, values);
     } else {
       await (step.op === "update" ? author.update(state, values) : author.delete(state));
     }

@@ -1,5 +1,6 @@
 package io.defradb.document;
 
+import org.jspecify.annotations.Nullable;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.ipld.CborWriter;
@@ -27,6 +28,7 @@ public final class DocIds {
   private static final int UUID_CHARS = 36;
   private static final String UUID_URN = "urn:uuid:";
   private static final String PREFIX = "bae-";
+  private static final Value.Text ZERO_TIME = new Value.Text("0001-01-01T00:00:00Z");
   private static final Pattern DASHED =
       Pattern.compile(".{8}-.{4}-.{4}-.{4}-.{12}", Pattern.DOTALL);
   private static final Pattern DIGITS = Pattern.compile("[0-9a-fA-F]{32}");
@@ -35,9 +37,38 @@ public final class DocIds {
 
   private DocIds() {}
 
-  /** Derives the DocID of a new document. Nulls in {@code fields} count as absent. */
+  /**
+   * Derives the DocID of a new document. Nulls in {@code fields} count as absent. Different values
+   * give different DocIDs.
+   */
   public static DocId derive(Map<String, Value> fields, FieldKinds kinds, String collectionRoot) {
-    byte[] document = documentCbor(fields, kinds);
+    return hash(documentCbor(fields, kinds), collectionRoot);
+  }
+
+  /**
+   * Derives the DocID that the Go node gives a document, and that stored documents can have. It
+   * differs from that of {@link #derive} if a value {@link #wasAmbiguous}.
+   */
+  public static DocId deriveFormer(
+      Map<String, Value> fields, FieldKinds kinds, String collectionRoot) {
+    return hash(documentCbor(fields, kinds, true), collectionRoot);
+  }
+
+  /**
+   * Returns whether the Go node hashes other values like this one. Of a list that can contain null,
+   * it hashes only the length. It hashes the start of year 1 as null in every time zone.
+   */
+  public static boolean wasAmbiguous(@Nullable FieldKind kind, Value value) {
+    if (kind == FieldKind.DATE_TIME) {
+      return isZeroTime(value) && !value.equals(ZERO_TIME);
+    }
+    return kind != null
+        && kind.hasNillableElements()
+        && value instanceof Value.Items items
+        && !items.values().isEmpty();
+  }
+
+  private static DocId hash(byte[] document, String collectionRoot) {
     byte[] root = collectionRoot.getBytes(StandardCharsets.US_ASCII);
     byte[] hashed =
         ByteBuffer.allocate(document.length + root.length).put(document).put(root).array();
@@ -46,6 +77,10 @@ public final class DocIds {
 
   /** Returns the bytes to hash, without the collection root that is appended to them. */
   public static byte[] documentCbor(Map<String, Value> fields, FieldKinds kinds) {
+    return documentCbor(fields, kinds, false);
+  }
+
+  static byte[] documentCbor(Map<String, Value> fields, FieldKinds kinds, boolean isFormer) {
     List<Map.Entry<String, Value>> set = new ArrayList<>(fields.size());
     for (Map.Entry<String, Value> field : fields.entrySet()) {
       if (!field.getValue().isNull()) {
@@ -58,15 +93,15 @@ public final class DocIds {
     for (Map.Entry<String, Value> field : set) {
       out.text(field.getKey());
       FieldKind kind = kinds.kindOf(field.getKey());
-      if (kind != null
-          && kind.hasNillableElements()
-          && field.getValue() instanceof Value.Items items) {
-        out.arrayHeader(items.values().size()); // DocIDs depend on their number only
+      Value value = field.getValue();
+      boolean isShortened = isFormer && wasAmbiguous(kind, value);
+      if (isShortened && value instanceof Value.Items items) {
+        out.arrayHeader(items.values().size());
         items.values().forEach(item -> out.mapHeader(0));
-      } else if (kind == FieldKind.DATE_TIME && isZeroTime(field.getValue())) {
-        out.nullValue(); // the Go node hashes null here; this node still stores the value
+      } else if (isShortened || (kind == FieldKind.DATE_TIME && value.equals(ZERO_TIME))) {
+        out.nullValue(); // no other value is hashed as null, because null fields are left out
       } else {
-        ValueCbor.write(out, field.getValue());
+        ValueCbor.write(out, value);
       }
     }
     return out.toBytes();
@@ -76,7 +111,7 @@ public final class DocIds {
   private static boolean isZeroTime(Value time) {
     return time instanceof Value.Text text
         && (text.value().startsWith("0001-01-0") || text.value().startsWith("0000-12-3"))
-        && DateTimes.compare(text.value(), "0001-01-01T00:00:00Z") == 0;
+        && DateTimes.compare(text.value(), ZERO_TIME.value()) == 0;
   }
 
   /** Validates a DocID and returns it unchanged; throws {@code INVALID_DOC_ID}. */

@@ -79,12 +79,17 @@ class DocIdVectorsTest {
       }
       Map<String, Value> fields = DocumentJson.parse(json, kinds);
       String name = golden.get("name").asText();
-      assertThat(HexFormat.of().formatHex(DocIds.documentCbor(fields, kinds)))
+      assertThat(HexFormat.of().formatHex(DocIds.documentCbor(fields, kinds, true)))
           .as(name)
           .isEqualTo(golden.get("docCbor").asText());
-      assertThat(DocIds.derive(fields, kinds, golden.get("schemaRoot").asText()).text())
+      String root = golden.get("schemaRoot").asText();
+      var recorded = new DocId(golden.get("docID").asText());
+      assertThat(DocIds.deriveFormer(fields, kinds, root)).as(name).isEqualTo(recorded);
+      assertThat(DocIds.derive(fields, kinds, root).equals(recorded))
           .as(name)
-          .isEqualTo(golden.get("docID").asText());
+          .isEqualTo(
+              fields.keySet().stream()
+                  .noneMatch(it -> DocIds.wasAmbiguous(kinds.kindOf(it), fields.get(it))));
       Map<String, String> deltas = new LinkedHashMap<>();
       fields.forEach((field, value) ->
           deltas.put(

@@ -30,21 +30,14 @@ public interface DocumentWriter {
 
   /**
    * Creates a document from the given values and the collection's defaults and generated values.
-   * Its DocID is derived from the declared key, or from all values if there is none.
+   * Its DocID is derived from the declared key, or from all values if there is none. The given
+   * values of counters are increments, which count on every node that creates the document.
    *
    * @throws io.defradb.error.DefraException DOCUMENT_EXISTS, INVALID_VALUE, UNIQUE_VIOLATION,
    *     FIELD_NOT_FOUND; FORBIDDEN if the document does not exist and only another identity may
    *     create it
    */
   DocId create(CollectionVersion collection, Map<String, Value> given, EncryptionChoice encryption);
-
-  /**
-   * Creates the document of a declared key like {@link #create}, without encryption.
-   *
-   * @param increments amounts to add to counters; they count even if another node adds the same
-   */
-  DocId createCounting(
-      CollectionVersion collection, Map<String, Value> given, Map<String, Value> increments);
 
   /** Creates a document with exactly these values and the defaults, under a DocID of the caller. */
   void createWithId(
@@ -62,7 +55,7 @@ public interface DocumentWriter {
   /**
    * Creates the document of a business key. Relations to the key's deleted document move to it.
    *
-   * @param values the other fields by their stored names, with the initial values of counters
+   * @param values the other fields by their stored names, without counters
    * @param increments amounts to add to counters; they count even if another node adds the same
    * @throws io.defradb.error.DefraException KEY_DELETED, and the errors of {@link #create}
    */
@@ -95,6 +88,19 @@ public interface DocumentWriter {
   void update(CollectionVersion collection, DocId docId, Map<String, Value> changes);
 
   /**
+   * Updates a document for a caller that has asked for encryption.
+   *
+   * @throws io.defradb.error.DefraException INVALID_ARGUMENT if the document lacks that encryption
+   */
+  default void update(
+      CollectionVersion collection,
+      DocId docId,
+      Map<String, Value> changes,
+      EncryptionChoice encryption) {
+    throw new DefraException(ErrorCode.UNSUPPORTED, "this writer cannot check encryption");
+  }
+
+  /**
    * Updates the document of a key, and adds increments that count once, however many nodes add them
    * for the same record.
    *
@@ -122,7 +128,18 @@ public interface DocumentWriter {
    */
   void delete(CollectionVersion collection, DocId docId);
 
-  /** Makes this writer accept links to any document, because it copies stored links. Returns it. */
+  /**
+   * Makes the counters of new documents totals that another node may import, too. Equal ones of a
+   * key then count once. Returns this writer.
+   */
+  default DocumentWriter forImports() {
+    return this;
+  }
+
+  /**
+   * Does what {@link #forImports} does, and makes this writer accept links to any document, because
+   * it copies stored links. Returns it.
+   */
   default DocumentWriter forCopies() {
     return this;
   }

@@ -5,7 +5,6 @@ import io.defradb.acp.Principal;
 import io.defradb.db.Catalog;
 import io.defradb.db.Transaction;
 import io.defradb.db.feed.EvictionHistory;
-import io.defradb.db.identity.InitialCounters;
 import io.defradb.db.merge.DeferredChanges;
 import io.defradb.db.migrate.StrayLens;
 import io.defradb.error.DefraException;
@@ -90,18 +89,9 @@ public final class CollectionEditor {
         .map(draft -> catalog.requireByName(draft.name()))
         .filter(CollectionVersion::isBranchable)
         .forEach(added -> transaction.afterCommit(() -> warnOfPermanence(added)));
-    List<CollectionVersion> changed =
-        Stream.concat(types.added().stream(), types.extensions().stream())
-            .map(draft -> catalog.requireByName(draft.name()))
-            .toList();
-    changed.stream()
-        .filter(InitialCounters::areShared)
-        .forEach(it -> transaction.afterCommit(() -> warnOfInitialCounters(it)));
-    return changed;
-  }
-
-  private static void warnOfInitialCounters(CollectionVersion keyed) {
-    LOG.atWarn().addKeyValue("Collection", keyed.name()).log(InitialCounters.WARNING);
+    return Stream.concat(types.added().stream(), types.extensions().stream())
+        .map(draft -> catalog.requireByName(draft.name()))
+        .toList();
   }
 
   private static void warnOfPermanence(CollectionVersion branchable) {

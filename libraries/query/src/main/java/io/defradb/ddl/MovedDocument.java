@@ -63,7 +63,7 @@ record MovedDocument(Transaction snapshot, CollectionVersion old, StoredDocument
         });
       }
       DocId docId = writer.create(successor, values, encryption(heads));
-      Map<String, Value> sequel = sequel(heads, values, initial, successor);
+      Map<String, Value> sequel = sequel(heads, values, initial);
       if (!sequel.isEmpty()) {
         writer.update(successor, docId, sequel);
       }
@@ -83,24 +83,10 @@ record MovedDocument(Transaction snapshot, CollectionVersion old, StoredDocument
     }
   }
 
-  /**
-   * Returns the writes that change no value, but have a meaning for typed collections: a written
-   * null, and the increment of 0 that follows a first count.
-   */
+  /** Returns the written nulls, which change no value but have a meaning for typed collections. */
   private Map<String, Value> sequel(
-      CommitReader.DocumentHeads heads,
-      Map<String, Value> created,
-      Map<String, Value> initial,
-      CollectionVersion successor) {
+      CommitReader.DocumentHeads heads, Map<String, Value> created, Map<String, Value> initial) {
     Map<String, Value> sequel = new TreeMap<>();
-    if (InitialCounters.areShared(successor)) {
-      InitialCounters.among(old, initial)
-          .forEach((name, start) ->
-              sequel.put(
-                  name,
-                  Counter.incrementTo(
-                      StoredFields.kind(old.field(name).orElseThrow()), start, start)));
-    }
     for (CommitReader.FieldHeads chain : heads.fields()) {
       String name = chain.fieldName();
       if (!chain.heads().isEmpty()

@@ -7,7 +7,6 @@ import io.defradb.acp.Principal;
 import io.defradb.db.DocIdList;
 import io.defradb.db.DocumentWriter;
 import io.defradb.db.Transaction;
-import io.defradb.db.identity.InitialCounters;
 import io.defradb.db.identity.KeyFinder;
 import io.defradb.document.DocId;
 import io.defradb.document.JsonWriter;
@@ -24,7 +23,6 @@ import io.defradb.request.Mutation;
 import io.defradb.request.Selection;
 import io.defradb.schema.CollectionVersion;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -161,7 +159,9 @@ public final class MutationRunner {
     DocumentWriter writer = transaction.writer(principal);
     if (matching.isEmpty()) {
       var created = new DocIdList.Builder();
-      created.add(create(writer, change.collection(), upsert));
+      created.add(
+          writer.create(
+              change.collection(), upsert.create(), DocumentWriter.EncryptionChoice.NONE));
       transaction.noteAbsent(change.collection(), required(change.collection(), upsert.filter()));
       return created.build();
     }
@@ -190,23 +190,6 @@ public final class MutationRunner {
       }
     }
     return values;
-  }
-
-  /**
-   * Creates the document of an upsert. An amount that both inputs give a counter is an increment in
-   * either case, so it counts on every node that creates the key.
-   */
-  private static DocId create(
-      DocumentWriter writer, CollectionVersion collection, Mutation.Upsert upsert) {
-    Map<String, Value> increments =
-        new HashMap<>(InitialCounters.among(collection, upsert.create()));
-    increments.entrySet().retainAll(upsert.update().entrySet());
-    if (increments.isEmpty() || !InitialCounters.areShared(collection)) {
-      return writer.create(collection, upsert.create(), DocumentWriter.EncryptionChoice.NONE);
-    }
-    Map<String, Value> others = new LinkedHashMap<>(upsert.create());
-    increments.keySet().forEach(name -> others.put(name, Value.NULL)); // so that no default applies
-    return writer.createCounting(collection, others, increments);
   }
 
   private DocIdList delete(RootPlan.Change change) {

@@ -124,7 +124,7 @@ class SchemaImportTest {
     edge.restart();
     send(hub, edge);
 
-    assertThat(values(edge, "A", "n")).containsExactlyInAnyOrder("17", "null");
+    assertThat(values(edge, "A", "n")).containsExactlyInAnyOrder("37", "null");
     assertThat(values(edge, "A", "boss_id")).contains(shared.text());
     assertThat(values(edge, "B", "a_id")).containsExactly(shared.text());
     assertThat(values(edge, "A", "text")).contains("secret");

@@ -67,7 +67,7 @@ class DocIdVectorsTest {
     CollectionVersion collection = catalog.activeByName(create.collection()).orElseThrow();
     Map<String, Value> fields = withDefaults(collection, create.inputs().get(0));
     assertThat(
-            DocIds.derive(fields, field -> kind(collection, field), collection.collectionId())
+            DocIds.deriveFormer(fields, field -> kind(collection, field), collection.collectionId())
                 .text())
         .isEqualTo(testCase.get("docID").asText());
   }

@@ -349,7 +349,7 @@ public final class FakeStore
     DocId docId =
         collection.schema().fields().isEmpty()
             ? new DocId("new-" + (9 - created++))
-            : DocIds.derive(fields, it -> kind(collection, it), collection.collectionId());
+            : DocIds.deriveFormer(fields, it -> kind(collection, it), collection.collectionId());
     if (documentsOf(collection).containsKey(docId)) {
       throw new DefraException(
           ErrorCode.DOCUMENT_EXISTS, "a document with the given ID already exists", "DocID", docId);
@@ -655,11 +655,5 @@ public final class FakeStore
     public void writeJson(int index, FieldKind kind, JsonWriter out) {
       out.value(values[index]);
     }
-  }
-
-  @Override
-  public DocId createCounting(
-      CollectionVersion collection, Map<String, Value> given, Map<String, Value> increments) {
-    throw new UnsupportedOperationException();
   }
 }

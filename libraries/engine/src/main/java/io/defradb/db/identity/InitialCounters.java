@@ -10,20 +10,12 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Selects and marks the counter values with which the document of a declared key is created. */
+/**
+ * Selects the first values of counters, and marks those that count once for a declared key:
+ * defaults and imported totals.
+ */
 public final class InitialCounters {
-  /** The warning for a type for which {@link #areShared} is true. */
-  public static final String WARNING =
-      "Equal initial values of counters count once if a key is created twice, as by two nodes or after a restore. To count events, create the document without the counter, and then increment it";
-
   private InitialCounters() {}
-
-  /** Returns whether a type has counters whose equal initial values count once. */
-  public static boolean areShared(CollectionVersion collection) {
-    return collection.identity().hasKey()
-        && collection.policy() == null
-        && collection.fields().stream().anyMatch(field -> field.crdt().isCounter());
-  }
 
   /** Returns the values of counters that are neither null nor zero. */
   public static Map<String, Value> among(CollectionVersion collection, Map<String, Value> values) {

@@ -62,7 +62,7 @@ public record JsonDocuments(
     Generations.excludeOthers(transaction.local(), collection);
   }
 
-  /** Upserts converted values. The encryption applies only if the document is new. */
+  /** Upserts converted values. A stored document must have the encryption already. */
   public DocId upsert(Map<String, Value> document, EncryptionChoice encryption) {
     JsonFields.requireNoDocId(document);
     // A new document gets no commit for a null, which could win against a peer's value.
@@ -175,7 +175,9 @@ public record JsonDocuments(
     }
     StoredDocument stored = stored(DocIds.parse(docId.value()));
     requireActive(stored);
-    transaction.writer(principal).update(collection, stored.docId(), differences(stored, wanted));
+    transaction
+        .writer(principal)
+        .update(collection, stored.docId(), differences(stored, wanted), encryption);
     return stored.docId();
   }
 

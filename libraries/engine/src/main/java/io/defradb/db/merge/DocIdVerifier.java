@@ -46,12 +46,13 @@ record DocIdVerifier(MergeContext context, CollectionVersion collection) {
       FieldKind kind = kinds.getOrDefault(link.name(), FieldKind.JSON);
       values.put(link.name(), ValueCbor.decode(kind, ReceivedValueValidator.orNull(kind, plain)));
     }
-    // The kind of a field that this node lacks, or has with another kind, is unknown. Lists with
-    // nullable elements are encoded differently in a DocID.
-    return Stream.of(FieldKind.JSON, FieldKind.NILLABLE_STRING_ARRAY)
-        .map(unknown ->
-            DocIds.derive(
-                values, name -> kinds.getOrDefault(name, unknown), collection.collectionId()))
-        .anyMatch(docId::equals);
+    // The kind of a field that this node lacks, or has with another kind, is unknown. It matters
+    // only for the DocIDs of Go nodes.
+    return docId.equals(DocIds.derive(values, kinds::get, collection.collectionId()))
+        || Stream.of(FieldKind.JSON, FieldKind.NILLABLE_STRING_ARRAY)
+            .map(unknown ->
+                DocIds.deriveFormer(
+                    values, name -> kinds.getOrDefault(name, unknown), collection.collectionId()))
+            .anyMatch(docId::equals);
   }
 }

@@ -6,8 +6,6 @@ import io.defradb.db.apply.DocumentState;
 import io.defradb.db.keys.DocumentRecord;
 import io.defradb.db.keys.Head;
 import io.defradb.db.log.Conflict;
-import io.defradb.document.Value;
-import io.defradb.document.ValueCbor;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import java.util.ArrayList;
@@ -49,31 +47,6 @@ final class FieldConflicts {
     if (other != null && !fields.lacksKey(block)) {
       conflicts.add(new Conflict(name, isWon, other, isWon ? before.value() : plain));
     }
-  }
-
-  /**
-   * Records that two creations share the initial value of a counter. A typed collection follows
-   * that value with an increment of 0, so a second such increment proves a second creation.
-   */
-  void noteSharedCount(String name, Block block, Bytes plain, DocumentRecord.Field before) {
-    if (block.delta().priority() != 2
-        || !isZero(plain)
-        || before.heads().stream().anyMatch(head -> block.heads().contains(head.cid()))) {
-      return;
-    }
-    Block initial = context.source().block(block.heads().get(0));
-    Cid shared = context.commitOf(block.heads().get(0));
-    if (initial != null
-        && shared != null
-        && !fields.lacksKey(initial)
-        && !isZero(fields.plain(initial))) {
-      conflicts.add(new Conflict(name, true, shared, fields.plain(initial)));
-    }
-  }
-
-  private static boolean isZero(Bytes amount) {
-    Value value = ValueCbor.decode(amount.unsafeArray());
-    return value.equals(new Value.Int(0)) || value.equals(new Value.Float64(0));
   }
 
   /**

@@ -10,7 +10,6 @@ import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.apply.DocumentApplier;
 import io.defradb.db.apply.DocumentState;
 import io.defradb.db.apply.HeadSet;
-import io.defradb.db.identity.InitialCounters;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.keys.DocumentRecord;
@@ -225,10 +224,6 @@ final class MergedDocument {
         && current != null
         && !current.value().equals(plain)) {
       conflicts.noteConflict(name, block, plain, current, effect == DocumentState.Effect.WON);
-    } else if (block.delta() instanceof Delta.Counter
-        && current != null
-        && InitialCounters.areShared(collection)) {
-      conflicts.noteSharedCount(name, block, plain, current);
     }
     switch (effect) {
       case OUT_OF_ORDER -> replayed.add(number);

@@ -24,13 +24,6 @@ record RoleCheckedWriter(DocumentWriter writer, CollectionRights rights) impleme
   }
 
   @Override
-  public DocId createCounting(
-      CollectionVersion collection, Map<String, Value> given, Map<String, Value> increments) {
-    rights.requireWrite(collection.name());
-    return writer.createCounting(collection, given, increments);
-  }
-
-  @Override
   public void createWithId(
       CollectionVersion collection,
       DocId docId,
@@ -65,6 +58,16 @@ record RoleCheckedWriter(DocumentWriter writer, CollectionRights rights) impleme
   public void update(CollectionVersion collection, DocId docId, Map<String, Value> changes) {
     requireChange(collection);
     writer.update(collection, docId, changes);
+  }
+
+  @Override
+  public void update(
+      CollectionVersion collection,
+      DocId docId,
+      Map<String, Value> changes,
+      EncryptionChoice encryption) {
+    requireChange(collection);
+    writer.update(collection, docId, changes, encryption);
   }
 
   @Override
@@ -112,6 +115,12 @@ record RoleCheckedWriter(DocumentWriter writer, CollectionRights rights) impleme
     public void noteDenial(String collection, String docId) {
       caller.noteDenial(collection, docId);
     }
+  }
+
+  @Override
+  public DocumentWriter forImports() {
+    writer.forImports();
+    return this;
   }
 
   @Override

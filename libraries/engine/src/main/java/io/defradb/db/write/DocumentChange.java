@@ -1,5 +1,7 @@
 package io.defradb.db.write;
 
+import io.defradb.error.ErrorCode;
+import io.defradb.error.DefraException;
 import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
 import io.defradb.dag.DagLink;
@@ -167,6 +169,24 @@ final class DocumentChange {
         || fields.stream()
             .anyMatch(field ->
                 tools.chainKeys().inherited(applier.state().heads(field.number()).heads()) != null);
+  }
+
+  /** Throws INVALID_ARGUMENT if a field that the caller wants encrypted was created plain. */
+  void requireEncrypted(Collection<FieldInput.Written> fields, EncryptionChoice wanted) {
+    for (FieldInput.Written field : fields) {
+      String name = field.field().name();
+      if ((wanted.isWholeDocument() || wanted.fields().contains(name))
+          && !collection.isSecret(name)
+          && !isEncrypted(List.of(field))) {
+        throw new DefraException(
+            ErrorCode.INVALID_ARGUMENT,
+            "the document was created without this encryption, and the change would be plain text: delete the document and create it again, or do not ask for encryption",
+            "Field",
+            name,
+            "DocID",
+            docId);
+      }
+    }
   }
 
   /** See {@link DocumentApplier#skipKeyCheck}. */

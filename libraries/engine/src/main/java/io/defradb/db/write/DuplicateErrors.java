@@ -2,7 +2,6 @@ package io.defradb.db.write;
 
 import io.defradb.db.keys.DocumentRecord;
 import io.defradb.document.DocId;
-import io.defradb.document.ValueCbor;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.schema.CollectionVersion;
@@ -32,23 +31,6 @@ final class DuplicateErrors {
           .with(
               "Reason",
               "the ID does not depend on fields with a read permission; let another value differ");
-    }
-    for (FieldInput.Written field : fields) {
-      DocumentRecord.Field other = record.fields().get(field.number());
-      boolean isAnotherList =
-          field.kind().hasNillableElements()
-              && !collection.isSecret(field.field().name())
-              && other != null
-              && other.priority() == 1 // as it was created
-              && !ValueCbor.decode(field.kind(), other.value()).equals(field.value());
-      if (isAnotherList) { // not DOCUMENT_EXISTS: imports skip those as stored before
-        return exists(ErrorCode.INVALID_VALUE, docId)
-            .with("Field", field.field().name())
-            .with(
-                "Reason",
-                "the ID depends only on the length of a list that can contain null; declare the"
-                    + " elements with !, or let another value differ");
-      }
     }
     return exists(ErrorCode.DOCUMENT_EXISTS, docId);
   }

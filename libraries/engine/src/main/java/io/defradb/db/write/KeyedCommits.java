@@ -19,9 +19,10 @@ import java.util.Set;
  * key, because every node derives the DocID from it. The last one has the other values.
  *
  * <p>Under a declared key, equal initial values of counters count once, however many nodes create
- * the document. The Go node skips a counter's block only if it has the whole commit. So these
- * values get a commit in between, and the first two commits have the same bytes on every node. The
- * signature of the last commit covers them.
+ * the document. These are defaults and imported totals; other first counts are increments. The Go
+ * node skips a counter's block only if it has the whole commit. So these values get a commit in
+ * between, and the first two commits have the same bytes on every node. The signature of the last
+ * commit covers them.
  *
  * @param signsKey whether the first commit is signed although the last one could cover it
  */

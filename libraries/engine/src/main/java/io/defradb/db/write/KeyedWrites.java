@@ -1,5 +1,6 @@
 package io.defradb.db.write;
 
+import io.defradb.db.identity.InitialCounters;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.DocumentWriter.FreeKey;
 import io.defradb.db.StoredDocument;
@@ -34,14 +35,10 @@ record KeyedWrites(
     Migrations migrations) {
   /** Creates the document of a declared key, or throws DOCUMENT_EXISTS. */
   DocId create(
-      CollectionVersion collection,
-      Map<String, Value> given,
-      Map<String, Value> increments,
-      EncryptionChoice encryption) {
+      CollectionVersion collection, Map<String, Value> given, EncryptionChoice encryption) {
     return upsert(
         collection,
         given,
-        increments,
         encryption,
         stored -> {
           throw new DefraException(
@@ -57,7 +54,6 @@ record KeyedWrites(
   DocId upsert(
       CollectionVersion collection,
       Map<String, Value> given,
-      Map<String, Value> increments,
       EncryptionChoice encryption,
       Function<StoredDocument, Map<String, Value>> changes) {
     Map<String, Value> values = completed(collection, given);
@@ -67,12 +63,15 @@ record KeyedWrites(
       FreeKey free =
           Generations.choose(
               collection, new FreeKey(key, found.generation(), found.docId()), values);
+      Map<String, Value> increments =
+          writer.sharesCounts() ? Map.of() : InitialCounters.among(collection, given);
+      increments.keySet().forEach(values::remove);
       createKeyed(collection, free, values, increments, encryption);
       return free.docId();
     }
     Map<String, Value> changed = changes.apply(found.live());
     if (!changed.isEmpty()) {
-      writer.update(collection, found.docId(), changed);
+      writer.update(collection, found.docId(), changed, encryption);
     }
     return found.docId();
   }

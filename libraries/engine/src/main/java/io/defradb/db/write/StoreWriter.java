@@ -71,6 +71,7 @@ public final class StoreWriter implements DocumentWriter {
   private final LocalState local;
   private final Links links;
   private Links.Rejected rejectedLinks;
+  private boolean sharesCounts;
 
   /** How much longer this writer waits for retention to free space. */
   private Duration patience = Duration.ofSeconds(10);
@@ -141,20 +142,38 @@ public final class StoreWriter implements DocumentWriter {
    * does, because the same mutation must result in the same CIDs on every node. Ingested records
    * get the commit's signature alone, which covers the field blocks by their CIDs ({@code
    * docs/decisions}, 0019). Mutations get the same after {@link BlockFactory#signWholeCommits}.
+   *
+   * <p>The first counts of a document have the Go node's nonce 0. If only the commit is signed, two
+   * creations would share such a block, so it gets the nonce of an increment.
    */
   private CommitStyle style(CollectionVersion collection, boolean isCreate) {
     boolean signsFields = tools.blocks().signsFields() && !isIngest();
+    boolean isNonceFixed =
+        isCreate && (signsFields || sharesCounts || tools.blocks().did() == null);
     return new CommitStyle(
         collection.versionId(),
         true,
         signsFields,
-        isCreate ? height -> 0 : height -> random.counterNonce(collection.collectionId(), height));
+        isNonceFixed
+            ? height -> 0
+            : height -> random.counterNonce(collection.collectionId(), height));
   }
 
   @Override
   public DocumentWriter forCopies() {
     rejectedLinks = Links.Rejected.NONE;
+    return forImports();
+  }
+
+  @Override
+  public DocumentWriter forImports() {
+    sharesCounts = true;
     return this;
+  }
+
+  /** Returns whether the first counts that a caller states count once; see {@link #forImports}. */
+  boolean sharesCounts() {
+    return sharesCounts;
   }
 
   @Override
@@ -176,13 +195,16 @@ public final class StoreWriter implements DocumentWriter {
       CollectionVersion collection, Map<String, Value> stated, EncryptionChoice encryption) {
     Map<String, Value> given = links.resolve(collection, stated);
     if (collection.identity().hasKey()) {
-      return keyed.create(collection, given, Map.of(), encryption);
+      return keyed.create(collection, given, encryption);
     }
     Map<String, FieldInput.Written> fields =
         FieldInput.resolve(collection, withGenerated(collection, given), true);
     fields.putAll(vectors(collection, fields, name -> Value.NULL));
     Map<String, Value> values = collection.withoutSecrets(FieldInput.values(fields));
-    DocId docId = DocIds.derive(values, kinds(fields), collection.collectionId());
+    DocId docId =
+        new FormerIds(target, collection)
+            .find(values) // rejected as a duplicate below
+            .orElseGet(() -> DocIds.derive(values, kinds(fields), collection.collectionId()));
     insert(
         collection,
         docId,
@@ -191,13 +213,6 @@ public final class StoreWriter implements DocumentWriter {
         encryption,
         false);
     return docId;
-  }
-
-  @Override
-  public DocId createCounting(
-      CollectionVersion collection, Map<String, Value> given, Map<String, Value> increments) {
-    return keyed.create(
-        collection, links.resolve(collection, given), increments, EncryptionChoice.NONE);
   }
 
   @Override
@@ -213,7 +228,11 @@ public final class StoreWriter implements DocumentWriter {
     if (!vectors.isEmpty()) {
       planned.add(new NewCommit(vectors, style(collection, false)));
     }
-    insert(collection, docId, collection.withoutSecrets(values), planned, encryption, false);
+    Map<String, Value> content = collection.withoutSecrets(values);
+    boolean isDerived =
+        docId.equals(DocIds.derive(content, kinds(fields), collection.collectionId()));
+    DocId found = isDerived ? new FormerIds(target, collection).find(content).orElse(docId) : docId;
+    insert(collection, found, content, planned, encryption, false);
   }
 
   @Override
@@ -222,8 +241,7 @@ public final class StoreWriter implements DocumentWriter {
       Map<String, Value> given,
       EncryptionChoice encryption,
       Function<StoredDocument, Map<String, Value>> changes) {
-    return keyed.upsert(
-        collection, links.resolve(collection, given), Map.of(), encryption, changes);
+    return keyed.upsert(collection, links.resolve(collection, given), encryption, changes);
   }
 
   @Override
@@ -357,6 +375,26 @@ public final class StoreWriter implements DocumentWriter {
   @Override
   public void update(CollectionVersion collection, DocId docId, Map<String, Value> changes) {
     update(collection, docId, links.resolve(collection, changes), (change, before) -> {});
+  }
+
+  @Override
+  public void update(
+      CollectionVersion collection,
+      DocId docId,
+      Map<String, Value> changes,
+      EncryptionChoice encryption) {
+    checkEncryption(collection, encryption);
+    Map<String, Value> resolved = links.resolve(collection, changes);
+    update(
+        collection,
+        docId,
+        resolved,
+        (change, before) -> {
+          if (!encryption.isNone()) {
+            change.requireEncrypted(
+                FieldInput.resolve(collection, resolved, false).values(), encryption);
+          }
+        });
   }
 
   @Override
@@ -551,6 +589,13 @@ public final class StoreWriter implements DocumentWriter {
       if (field.startsWith("_")) {
         throw new DefraException(
             ErrorCode.INVALID_ARGUMENT, "can not encrypt build-in field", "Name", field);
+      }
+      if (!collection.field(field).orElseThrow().isStored()) {
+        throw new DefraException(
+            ErrorCode.INVALID_ARGUMENT,
+            "a relation has no value to encrypt: name the field with its key, which ends in _id",
+            "Name",
+            field);
       }
     }
   }

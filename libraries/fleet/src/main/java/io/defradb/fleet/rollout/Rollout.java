@@ -7,7 +7,6 @@ import io.defradb.db.Database;
 import io.defradb.db.RetryingTransactions;
 import io.defradb.db.Transaction;
 import io.defradb.db.feed.DocumentFilter;
-import io.defradb.db.identity.InitialCounters;
 import io.defradb.ddl.SchemaImport;
 import io.defradb.engine.DatabaseEngine;
 import io.defradb.engine.EngineSettings;
@@ -39,7 +38,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -115,9 +113,6 @@ public record Rollout(Database database, boolean movesDocuments) {
               file.views(),
               PolicyIds.lastNumber(before, policies));
       retention.requireNoNewKey(before, after);
-      sharingCounters(after)
-          .filter(type -> sharingCounters(before).noneMatch(type::equals))
-          .forEach(type -> warnings.add(type + ": " + InitialCounters.WARNING + "."));
       List<String> steps = new ArrayList<>();
       if (current == null) {
         steps.add(
@@ -141,12 +136,6 @@ public record Rollout(Database database, boolean movesDocuments) {
       steps.addAll(install(database, transaction, next, caller).notes());
       return new Prepared(new Plan(name, number, steps, List.of(), warnings), next);
     }
-  }
-
-  private static Stream<String> sharingCounters(Definitions definitions) {
-    return definitions.active().stream()
-        .filter(InitialCounters::areShared)
-        .map(CollectionVersion::name);
   }
 
   /**

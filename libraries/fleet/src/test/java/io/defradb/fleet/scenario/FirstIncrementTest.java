@@ -1,5 +1,6 @@
 package io.defradb.fleet.scenario;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.db.DocumentWriter.EncryptionChoice;
@@ -51,9 +52,8 @@ class FirstIncrementTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"5, 5, 20, 0", "20, -1, 18, 1"})
-  void givenUpsertsOnTwoDevices_thenAFirstValueThatEqualsTheIncrementIsAdded(
-      int created, int added, long total, int warnings) {
+  @CsvSource({"5, 5, 20", "20, -1, 38"})
+  void givenUpsertsOnTwoDevices_thenEveryAmountIsAdded(int created, int added, long total) {
     SimulatedMember other = fleet.join("two", "", Map.of());
     for (int i = 0; i < 2; i++) {
       upsert(device, created, added);
@@ -61,9 +61,6 @@ class FirstIncrementTest {
     }
 
     assertThat(total()).isEqualTo(total);
-    assertThat(hub.replication().warnings())
-        .filteredOn(it -> it.text().contains("count once"))
-        .hasSize(warnings);
   }
 
   @Test
@@ -77,7 +74,7 @@ class FirstIncrementTest {
   }
 
   @Test
-  void givenARestoredDevice_whenItCreatesAKeyAgain_thenTheHubNamesTheValueThatCountsOnce() {
+  void givenARestoredDevice_whenItCreatesAKeyAgain_thenBothFirstCountsAreAdded() {
     SimulatedDisk.Copy copy = device.disk().copy();
     count(1);
     fleet.run(Duration.ofSeconds(20));
@@ -85,16 +82,12 @@ class FirstIncrementTest {
 
     restoreWhileTheHubIsAway(copy, () -> count(2));
 
-    assertThat(total()).isEqualTo(205);
-    assertThat(hub.replication().warnings())
-        .map(Warning::text)
-        .anySatisfy(it -> assertThat(it).contains("equal_document", "count once", "Field: n"));
+    assertThat(total()).isEqualTo(210);
   }
 
   @ParameterizedTest
-  @CsvSource({"commit, 5, count once", "field, 10, are added"})
-  void givenEqualDocumentsWithoutAKey_thenTheWarningSaysHowTheirCountersWereMerged(
-      String signatures, long total, String warning) {
+  @ValueSource(strings = {"commit", "field"})
+  void givenEqualDocumentsWithoutAKey_thenTheirCountersAreAdded(String signatures) {
     var plain =
         new SimulatedFleet(
             1,
@@ -114,28 +107,17 @@ class FirstIncrementTest {
 
     assertThat(plain.hub.replica().state().get("Day"))
         .extracting(it -> it.get("n").asLong())
-        .containsExactly(total);
+        .containsExactly(10L);
     assertThat(plain.hub.replication().warnings())
         .singleElement()
         .extracting(Warning::text)
         .asString()
-        .contains("equal_document", warning);
+        .contains("equal_document");
   }
 
   private void count(int v) {
     String json = "{\"name\":\"today\",\"v\":%d,\"n\":5}".formatted(v);
     var docId = device.replica().create("Day", json, EncryptionChoice.NONE);
     device.replica().update("Day", docId, "{\"n\":100}");
-  }
-
-  @Test
-  void givenAFileThatAddsAKeyedCounter_thenOnlyItsFirstPlanWarns() {
-    String next = YAML.replace(SDL, SDL + " " + SDL.replace("Day", "Week"));
-
-    assertThat(SimulatedFleet.apply(hub, next).warnings())
-        .singleElement()
-        .asString()
-        .contains("Week", "count once");
-    assertThat(SimulatedFleet.apply(hub, next).warnings()).isEmpty();
   }
 }

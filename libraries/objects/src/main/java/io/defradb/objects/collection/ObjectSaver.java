@@ -161,7 +161,7 @@ final class ObjectSaver<T> {
       Map<String, Value> sequel = cleared(draft);
       documents.add(
           withAliases(
-              stored == null ? create(store, draft, sequel) : replace(store, stored, draft, sequel),
+              stored == null ? create(store, draft) : replace(store, stored, draft, sequel),
               kinds));
       if (!mapping.ids().isEmpty()) {
         boolean isRepeated = sequels.put(loader.keyIn(draft.values), sequel) != null;
@@ -201,19 +201,11 @@ final class ObjectSaver<T> {
     return rows.stream().map(row -> row.map(any -> objects.next())).toList();
   }
 
-  /**
-   * Returns a new document. Each first count is followed by an increment of 0, which is unique, so
-   * that peers can tell two equal creations from one.
-   */
-  private Map<String, Value> create(
-      DocumentStore store, Draft<T> draft, Map<String, Value> sequel) {
+  private Map<String, Value> create(DocumentStore store, Draft<T> draft) {
     Map<String, Value> document = new HashMap<>(draft.values);
     mapping
         .links()
         .forEach(link -> document.put(link.linkField(), target(store, link, draft.object)));
-    counters.stream()
-        .filter(it -> !draft.isNew && !isNothing(draft.value(it.name())))
-        .forEach(it -> sequel.put(it.name(), ZERO));
     return document;
   }
 

@@ -90,7 +90,8 @@ class StrayCommitsTest {
    */
   @Test
   void givenANewDocumentThatProvesNoCollection_whenItsVersionComes_thenItIsStillHere() {
-    DocId docId = writer.create("Own", "{\"tags\":[\"a\"],\"parts\":[1]}", EncryptionChoice.NONE);
+    DocId docId =
+        TwoCreationsTest.createAsGoNode(writer, "Own", "{\"tags\":[\"a\"],\"parts\":[1]}");
     var queue = PolicyMerges.queue(reader.database(), Runnable::run, InstantSource.system(), 10);
     String own = reader.collectionId("Own");
     Map<Cid, Bytes> blocks = writer.below(newest());

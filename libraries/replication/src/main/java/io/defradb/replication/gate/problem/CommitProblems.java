@@ -9,11 +9,9 @@ import io.defradb.db.Transaction;
 import io.defradb.db.UnappliedField;
 import io.defradb.db.account.Notice;
 import io.defradb.db.account.OwnCommits;
-import io.defradb.db.identity.InitialCounters;
 import io.defradb.db.local.Space;
 import io.defradb.db.log.Conflict;
 import io.defradb.db.log.LogEntry;
-import io.defradb.db.log.LogReader;
 import io.defradb.db.log.Origin;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
@@ -21,7 +19,6 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
 import io.defradb.objects.mapping.TypeText;
 import io.defradb.replication.Problem;
-import io.defradb.replication.gate.Inheritance;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.time.Instant;
@@ -232,16 +229,7 @@ public record CommitProblems(
       return;
     }
     List<LogEntry> history = shortHistory(cid);
-    List<String> countedOnce = countedOnce(history);
-    if (!countedOnce.isEmpty()) {
-      problems.add(
-          problem(
-              Notice.EQUAL_DOCUMENT,
-              docId,
-              String.join(",", countedOnce),
-              other,
-              InitialCounters.WARNING));
-    } else if (!history.isEmpty() && history.get(0).op() == LogEntry.Op.UPDATE) {
+    if (!history.isEmpty() && history.get(0).op() == LogEntry.Op.UPDATE) {
       problems.add(
           problem(
               Notice.EQUAL_DOCUMENT,
@@ -252,11 +240,7 @@ public record CommitProblems(
                   ? "a document with this key was created on another node, too: they are one"
                       + " document, and their fields are merged"
                   : "a document with equal values was created on another node: they are one"
-                      + " document, and "
-                      + (sharesCounter(history.get(0))
-                          ? "the initial values of their counters count once"
-                          : "their counters are added")
-                      + ". Give documents a field that tells them apart"));
+                      + " document. Give documents a field that tells them apart"));
     }
   }
 
@@ -350,39 +334,6 @@ public record CommitProblems(
       entry = transaction.commits().entry(entry.heads().get(0)).orElse(null);
     }
     return List.of();
-  }
-
-  /**
-   * Returns the counters whose initial values a history shares with an earlier creation. The last
-   * commit of that creation follows the shared commits closely in the log.
-   */
-  private List<String> countedOnce(List<LogEntry> history) {
-    if (history.size() < 3
-        || !InitialCounters.areShared(collection)
-        || !Inheritance.isShared(collection, history.get(0))
-        || !Inheritance.isShared(collection, history.get(1))) {
-      return List.of();
-    }
-    LogEntry own = history.get(2);
-    try (LogReader.Entries later = transaction.log().after(history.get(1).seq())) {
-      return later.stream()
-              .limit(CREATION_DEPTH)
-              .filter(it -> it.seq() < own.seq() && it.cid() != null && !it.cid().equals(own.cid()))
-              .anyMatch(it -> it.heads().equals(own.heads()))
-          ? history.get(1).fields()
-          : List.of();
-    }
-  }
-
-  /** Returns whether another creation has the same block for a counter, so that it counts once. */
-  private boolean sharesCounter(LogEntry creation) {
-    CommitReader commits = transaction.commits();
-    return commits.block(Objects.requireNonNull(creation.cid())).stream()
-        .flatMap(block -> block.links().stream())
-        .filter(
-            link -> collection.field(link.name()).filter(it -> it.crdt().isCounter()).isPresent())
-        .flatMap(link -> commits.entry(link.cid()).stream())
-        .anyMatch(first -> first.seq() != creation.seq());
   }
 
   private Problem problem(

@@ -107,11 +107,10 @@ final class ReceivedProblems {
 
   /**
    * Returns whether a member has only met its own earlier commits, or those of a device that it
-   * replaces. Its recovery repeats the writes that have lost, and reports the others. Initial
-   * counters that count once are still reported.
+   * replaces. Its recovery repeats the writes that have lost, and reports the others.
    */
   private boolean isWithinOneMember(ReportedCommit commit, Problem problem) {
-    boolean isKey = problem.cause() == Notice.EQUAL_DOCUMENT && problem.field().isEmpty();
+    boolean isKey = problem.cause() == Notice.EQUAL_DOCUMENT;
     if (!rules.get().flows().hasFlows() || !(isKey || problem.cause() == Notice.LOST_WRITE)) {
       return false;
     }

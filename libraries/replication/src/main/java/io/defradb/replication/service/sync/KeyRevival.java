@@ -1,5 +1,6 @@
 package io.defradb.replication.service.sync;
 
+import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.acp.Principal;
 import io.defradb.db.CommitReader;
 import io.defradb.db.ConflictRetry;
@@ -26,7 +27,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -100,10 +100,7 @@ final class KeyRevival {
     }
   }
 
-  /**
-   * Increments stay increments, so that they count on every device, and written nulls are written
-   * again.
-   */
+  /** Counters become increments, which count on every device. Written nulls are written again. */
   private static void createAgain(
       Transaction transaction, CollectionVersion collection, Cid head, StoredDocument saved) {
     Map<String, Value> values = values(collection, saved);
@@ -116,25 +113,13 @@ final class KeyRevival {
       entry.fields().stream()
           .filter(name -> collection.indexOf(name) >= 0 && !values.containsKey(name))
           .forEach(name -> nulls.put(name, Value.NULL));
-      if (entry.height() == 2) {
-        transaction
-            .documents(Principal.NODE)
-            .asOf(collection, Objects.requireNonNull(entry.cid()), false, bytes -> {})
-            .forEach(first ->
-                increments
-                    .keySet()
-                    .removeAll(
-                        InitialCounters.among(collection, values(collection, first)).keySet()));
-      }
     }
-    increments.keySet().forEach(name -> values.put(name, Value.NULL));
     StoredDocument live =
         new KeyFinder(transaction.documents(Principal.NODE), transaction.local())
             .find(collection, DeclaredKey.require(collection, values))
             .live();
     if (live != null
         && !increments.isEmpty()
-        && InitialCounters.among(collection, values).isEmpty()
         && values.keySet().stream()
             .allMatch(name ->
                 collection.field(name).orElseThrow().crdt().isCounter()
@@ -148,8 +133,8 @@ final class KeyRevival {
     DocId docId =
         transaction
             .writer(Principal.NODE)
-            .forCopies()
-            .createCounting(collection, values, increments);
+            .forOfflineWrites()
+            .create(collection, values, EncryptionChoice.NONE);
     if (!nulls.isEmpty()) {
       transaction.writer(Principal.NODE).forCopies().update(collection, docId, nulls);
     }
