@@ -2,6 +2,8 @@ package io.defradb.replication.job.check;
 
 import io.defradb.acp.Principal;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.Notice;
+import io.defradb.db.account.NoticeStore;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.retention.marker.Eviction;
 import io.defradb.db.retention.policy.Forgotten;
@@ -23,6 +25,7 @@ import io.defradb.storage.Cursor;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +42,9 @@ final class OwnDocuments {
   private final boolean hasMarkers;
   private final boolean isAuthority;
   private final boolean isOnlySent;
+
+  /** The documents whose loss the account has. Their copy on this node is the only one left. */
+  private final Set<DocId> keptAgainstDeletion;
 
   /** The log position up to which the hubs may have removed evicted documents for their age. */
   private final long expiredSeq;
@@ -86,6 +92,11 @@ final class OwnDocuments {
     this.received = scope(expected.received());
     this.isAuthority = context.rules().members().isAuthority(view.peer());
     this.isOnlySent = isAuthority && context.rules().flows().onlySends(collection);
+    this.keptAgainstDeletion =
+        Stream.of(Notice.DELETED_ID, Notice.DELETED_DOCUMENT)
+            .filter(any -> isOnlySent)
+            .flatMap(it -> new NoticeStore(transaction).named(it, collection.name()).stream())
+            .collect(Collectors.toSet());
     this.expiredSeq =
         new RetentionRecords(transaction, collection)
             .hubExpiry()
@@ -237,7 +248,7 @@ final class OwnDocuments {
         copy.presence(),
         duty,
         isReceived,
-        isStored && isOnlySent,
+        isStored && isOnlySent && !keptAgainstDeletion.contains(docId),
         isStored && duty != Duty.UNSENT ? pushes.of(docId, copy.seq()) : Transit.Stage.DONE,
         copy.isInKafka(),
         copy.isKnownLost(),
