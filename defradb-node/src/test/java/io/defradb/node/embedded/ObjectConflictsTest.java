@@ -159,22 +159,16 @@ class ObjectConflictsTest {
   }
 
   @Test
-  void givenFirstCountsOfTwoDevices_thenIncrementsAddUpAndEqualSavesAreAConflict()
-      throws Exception {
-    BlockingQueue<Conflict<Trip>> conflicts = new LinkedBlockingQueue<>();
-    trips(0).onConflict(conflicts::add);
+  void givenFirstCountsOfTwoDevices_whenTheySync_thenAllAreAdded() throws Exception {
     for (int device = 0; device < 2; device++) {
       trips(device).incrementOrCreate(new Trip(1, 0), Trip::likes, 1);
       trips(device).save(new Trip(2, 1 + device));
       trips(device).save(new Trip(3, 1));
     }
 
-    assertThat(sync(0, 1)).contains("conflict");
-    sync(0);
+    assertThat(sync(0, 1, 0)).doesNotContain("conflict");
 
-    assertThat(trips(0).list()).containsOnly(new Trip(1, 2), new Trip(2, 3), new Trip(3, 1));
-    assertThat(conflicts.poll(1, TimeUnit.MINUTES))
-        .isEqualTo(new Conflict<>(new Trip(3, 1), new Trip(3, 1), List.of("likes"), false));
+    assertThat(trips(0).list()).containsOnly(new Trip(1, 2), new Trip(2, 3), new Trip(3, 2));
   }
 
   @Test

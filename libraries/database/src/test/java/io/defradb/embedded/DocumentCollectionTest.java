@@ -147,16 +147,13 @@ class DocumentCollectionTest {
     }
   }
 
-  /** Imports skip a document with the code DOCUMENT_EXISTS, which would lose the second one. */
   @Test
-  void givenDocumentsThatDifferOnlyInAListWithNulls_whenCreated_thenTheSecondIsNotCalledExisting() {
+  void givenDocumentsThatDifferOnlyInAListWithNulls_whenCreated_thenBothAreStored() {
     database.addSchema("type Log { depths: [Int] }");
     DocumentCollection logs = database.collection("Log");
-    logs.create(Map.of("depths", List.of(1, 2)));
+    var first = logs.create(Map.of("depths", List.of(1, 2)));
 
-    assertThatThrownBy(() -> logs.create(Map.of("depths", List.of(3, 4))))
-        .hasMessageContaining("Field: depths")
-        .hasFieldOrPropertyWithValue("code", ErrorCode.INVALID_VALUE);
+    assertThat(logs.create(Map.of("depths", List.of(3, 4)))).isNotEqualTo(first);
     assertThatThrownBy(() -> logs.create(Map.of("depths", List.of(1, 2))))
         .hasFieldOrPropertyWithValue("code", ErrorCode.DOCUMENT_EXISTS);
   }

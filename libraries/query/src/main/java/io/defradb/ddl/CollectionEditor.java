@@ -140,7 +140,7 @@ public final class CollectionEditor {
       Transaction transaction,
       String sdl,
       Function<Catalog, CollectionVersion.Source.Query> source) {
-    List<CollectionDraft> drafts = reader.read(sdl);
+    List<CollectionDraft> drafts = reader.readViews(sdl);
     CollectionVersion.Source.Query query = source.apply(transaction.catalog());
     List<CollectionDraft> views = drafts.stream().map(draft -> draft.withSource(query)).toList();
     views.forEach(ViewValidator::checkDirectives);

@@ -108,7 +108,9 @@ final class Writes {
         continue;
       }
       String value = chance.oneIn(8) ? "null" : chance.pick(field.kind().samples());
-      members.add(field.name() + ": " + value);
+      // The elements of such a list would give the two nodes different DocIDs. Updates set them.
+      boolean isLeftEmpty = isWhole && field.kind().isList() && !field.kind().sdl().endsWith("!]");
+      members.add(field.name() + ": " + (isLeftEmpty ? "[]" : value));
     }
     for (Link link : type.links()) {
       if (link.isPrimary() && chance.oneIn(isWhole ? 2 : 6)) {
