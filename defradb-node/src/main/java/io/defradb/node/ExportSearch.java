@@ -35,7 +35,8 @@ final class ExportSearch {
 
   /** Matches a DocID as a JSON field or a column, and the header of an export with history. */
   private static final Pattern WITH_DOC_IDS =
-      Pattern.compile("\"_docID\": *\"bae-|\\A[^\\n{]*\\b_docID\\b|(?s:\\A.{1,4}eroots)");
+      Pattern.compile(
+          "\"_docID\": *\"bae-|\"@history\":|\\A[^\\n{]*\\b_docID\\b|(?s:\\A.{1,4}eroots)");
 
   private static final Pattern SQL_ROWS =
       Pattern.compile("(?im)^(INSERT\\s+INTO\\s|COPY\\s[^\\n]{1,4000}\\sFROM\\s+stdin)");

@@ -35,14 +35,19 @@ final class BackupCommands {
                     .withShorthand('f')
                     .withDefault("\"json\""),
                 Flag.on("pretty", "Pretty-print the JSON").withShorthand('p'),
-                Flag.on("history", "All commits, as a CAR, instead of current values"),
-                Flag.on("types", "Include types and policies (default with - or --history)")),
+                Flag.on("history", "Only the commits, as a CAR file"),
+                Flag.on("values-only", "Only the current values, for a Go node or other types"),
+                Flag.on("partial", "Accept that documents or values are left out"),
+                Flag.on("types", "Include types and policies (default without --values-only)")),
         Command.named(
                 "import",
                 "Create the documents of a file of the node, or with - of standard input",
                 BackupCommands::importFile)
             .taking(Arguments.exactly(1, "<path>"))
-            .with(Flag.on("history", "The file holds commits, as export --history wrote them")));
+            .with(
+                Flag.on("history", "Reject a file without commits"),
+                Flag.on("values-only", "Create new documents from the values, without the commits"),
+                Flag.on("partial", "Accept that documents, values or owners are left out")));
   }
 
   private static void importFile(Call call) throws IOException {
@@ -52,33 +57,38 @@ final class BackupCommands {
         path.equals(STREAM)
             ? JsonBody.object().text("upload", ExportTransfer.upload(call, node))
             : JsonBody.object().text("filepath", path);
-    body.flag("history", call.isOn("history")).flag("progress", true).flag("warnings", true);
+    addChoices(call, body).flag("progress", true);
     try (OneShotClient.Opened opened =
         node.openResult("POST", "/backup/import", Map.of(), body.bytes())) {
       new ImportProgress(call.console().err()).follow(opened.body());
     }
   }
 
+  private static JsonBody addChoices(Call call, JsonBody body) {
+    return body.flag("history", call.isOn("history"))
+        .flag("valuesOnly", call.isOn("values-only"))
+        .flag("partial", call.isOn("partial"))
+        .flag("warnings", true);
+  }
+
   private static void export(Call call) throws IOException {
-    String format = call.word("format").orElse("json").toLowerCase(Locale.ROOT);
+    String format = call.text("format").orElse("json").toLowerCase(Locale.ROOT);
     if (!format.equals("json")) {
       throw new CommandException("invalid export format");
     }
     String path = call.arguments().get(0);
-    boolean isStream = path.equals(STREAM);
-    // A file of values that the node writes stays readable for the Go node.
-    boolean hasTypes =
-        call.isGiven("types") ? call.isOn("types") : isStream || call.isOn("history");
     JsonBody body =
-        JsonBody.object()
+        addChoices(call, JsonBody.object())
             .text("filepath", path)
             .text("format", format)
-            .flag("pretty", call.isOn("pretty"))
-            .flag("history", call.isOn("history"))
-            .flag("types", hasTypes)
-            .flag("warnings", true)
-            .texts("collections", call.list("collections"));
-    if (isStream) {
+            .flag("pretty", call.isOn("pretty"));
+    if (call.isGiven("types")) {
+      body.flag("types", call.isOn("types"));
+    }
+    if (call.isGiven("collections")) {
+      body.texts("collections", call.list("collections"));
+    }
+    if (path.equals(STREAM)) {
       ExportTransfer.download(call, body);
       return;
     }

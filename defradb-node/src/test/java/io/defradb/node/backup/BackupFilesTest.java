@@ -147,7 +147,7 @@ class BackupFilesTest {
     assertThat(backup("import", file).body().strip())
         .isEqualTo("{\"documents\":3,\"existing\":0,\"total\":3}");
     assertThat(backup("import", file).body().strip())
-        .isEqualTo("{\"documents\":3,\"existing\":3,\"total\":3}");
+        .startsWith("{\"documents\":3,\"existing\":3,\"total\":3,");
   }
 
   /** Jackson's default limits are 20,000,000 characters for texts and 50,000 for names. */
@@ -160,9 +160,11 @@ class BackupFilesTest {
         .isEqualTo(200);
     Path file = folder.resolve("long.json");
     assertThat(backup("export", file).statusCode()).isEqualTo(200);
-    TestNodes.graphql(node, "mutation{delete_T(filter:{}){_docID}}");
-    assertThat(backup("import", file).body().strip())
-        .isEqualTo("{\"documents\":1,\"existing\":1,\"total\":1}");
+    TestNodes.graphql(node, "mutation{delete_T{_docID}}");
+    assertThat(backup("import", file).statusCode()).isEqualTo(200);
+    String values = "{\"filepath\":\"" + file + "\",\"valuesOnly\":true}";
+    assertThat(sendRequest(node, "POST", "/api/v0/backup/import", values).body())
+        .startsWith("{\"documents\":1,\"existing\":1,\"total\":1,");
   }
 
   @ParameterizedTest

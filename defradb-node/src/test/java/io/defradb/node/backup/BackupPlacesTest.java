@@ -123,7 +123,7 @@ class BackupPlacesTest {
       assertThat(backup(node, "export", "../outside.json")).contains("--backup-dir");
       Files.copy(backups.resolve("a.json"), outside);
       assertThat(backup(node, "import", outside.toString())).contains("--backup-dir");
-      assertThat(backup(node, "import", "a.json")).contains("already exists");
+      assertThat(backup(node, "import", "a.json")).isEmpty();
     }
     try (var made = Files.list(backups)) {
       assertThat(made.map(file -> file.getFileName().toString()))

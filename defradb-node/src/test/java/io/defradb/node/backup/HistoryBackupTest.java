@@ -141,19 +141,22 @@ class HistoryBackupTest {
   }
 
   @Test
-  void givenAnOpenTransaction_whenAHistoryIsRestoredInIt_thenItIsRefusedAndNothingIsThere()
+  void givenAnOpenTransaction_whenAHistoryIsRestoredInIt_thenOnlyItsCommitStoresIt()
       throws Exception {
     Path file = exported("all.car");
     String transaction = sendRequest(other, "POST", "/api/v0/tx", "").body().replaceAll("\\D", "");
     assertThat(TestNodes.postIn(other, transaction, "/api/v0/backup/import", history(file)).body())
-        .contains("omit x-defradb-tx");
-    sendRequest(other, "POST", "/api/v0/tx/" + transaction, "");
+        .isEmpty();
     assertThat(answer(other, "{A{n} B{m}}")).isEqualTo("{'data':{'A':[],'B':[]}}");
+    sendRequest(other, "POST", "/api/v0/tx/" + transaction, "");
+    assertThat(state(other)).isEqualTo(state(node));
   }
 
   @Test
   void givenNoSchema_whenRestored_thenTheTextSaysWhatToDo() throws Exception {
-    Path file = exported("all.car");
+    Path file = root.resolve("all.car");
+    sendRequest(
+        node, "POST", "/api/v0/backup/export", history(file).replace("}", ",\"types\":false}"));
     try (DefraNode empty = DefraNode.start(TestNodes.inMemory(root.resolve("empty")))) {
       assertThat(restore(empty, file).body())
           .contains("the collection of a history does not exist, add its schema first");

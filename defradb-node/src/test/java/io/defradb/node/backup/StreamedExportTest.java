@@ -102,9 +102,9 @@ class StreamedExportTest {
       call(to, "POST", "/schema", "type A { n: Int more: Int } type D { other: Int }");
       Path file = folder.resolve("file.json");
 
-      cli(from).run("client backup export -c A,B " + file).ok();
+      cli(from).run("client backup export --values-only -c A,B " + file).ok();
       assertThat(file).content().doesNotContain("@types");
-      cli(from).run("client backup export -c A,B --types " + file).ok();
+      cli(from).run("client backup export --values-only -c A,B --types " + file).ok();
       cli(to).run("client backup import " + file).ok();
       cli(from).run("client backup export -c C --types " + file).ok();
 
@@ -130,8 +130,8 @@ class StreamedExportTest {
 
       assertThat(cli(own).run(export, IMPORT).error()).contains("cannot add the file's types");
       cli(own).run(export, IMPORT + " -i " + key("own")).ok();
-      assertThat(cli(other).run(export, IMPORT + " -i " + COLLEAGUE.key()).ok().err())
-          .contains("belong to the importing identity");
+      assertThat(cli(other).run(export, IMPORT + " --partial -i " + COLLEAGUE.key()).ok().err())
+          .contains("get the importing identity as their owner");
 
       String request = "{Employee(order:{name:ASC}){name salary}}";
       for (Person person : List.of(OWNER, COLLEAGUE, Person.NOBODY)) {

@@ -47,7 +47,8 @@ class SubscriptionEventsTest {
   @Test
   void givenACommitAtAVersionThatIsNotHere_whenItComes_thenItsDocumentIsReported()
       throws Exception {
-    String backup = "{\"filepath\":\"" + root.resolve("all.car") + "\",\"history\":true}";
+    String backup =
+        "{\"filepath\":\"" + root.resolve("all.car") + "\",\"history\":true,\"partial\":true}";
     String patch =
         "[{'op':'add','path':'/Plain/Fields/-','value':{'Name':'m','Kind':'Int'}}]"
             .replace("'", "\\\"");

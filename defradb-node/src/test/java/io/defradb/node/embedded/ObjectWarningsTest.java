@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.annotation.JsonAlias;
+import io.defradb.embedded.BackupOption;
 import io.defradb.embedded.EmbeddedDatabase;
 import io.defradb.objects.CollectionName;
 import io.defradb.objects.Counter;
@@ -91,18 +92,19 @@ class ObjectWarningsTest {
   record Page(@Id int id, @Counter long views) {}
 
   @Test
-  void givenACounter_whenItsTotalIsExportedAndImported_thenBothWarnWithTheRemedy(
-      @TempDir Path folder) {
+  void givenACounter_whenOnlyItsTotalIsImported_thenThatIsLogged(@TempDir Path folder) {
     Path file = folder.resolve("pages.json");
     database.collection(Page.class).incrementOrCreate(new Page(1, 0), Page::views, 3);
 
     database.exportTo(file);
     try (EmbeddedDatabase other = EmbeddedDatabase.builder().open()) {
       other.collection(Page.class);
-      other.importFrom(file);
+      other.importFrom(file, BackupOption.VALUES_ONLY);
     }
+    database.importFrom(file);
 
-    assertThat(logged("Page.views")).hasSize(2).allMatch(it -> it.contains("exportHistoryTo"));
+    assertThat(logged("Page.views")).singleElement().asString().contains("count twice");
+    assertThat(database.collection(Page.class).list()).containsExactly(new Page(1, 3));
   }
 
   @CollectionName("Order")

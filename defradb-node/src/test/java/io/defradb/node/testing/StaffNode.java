@@ -92,6 +92,7 @@ public final class StaffNode implements AutoCloseable {
             .formatted(docId, relation, actor));
   }
 
+  /** Exports what a person may read, as commits or as values. */
   public byte[] export(Person person, boolean hasHistory) throws Exception {
     Path file = root.resolveSibling(root.getFileName() + ".export");
     Files.deleteIfExists(file);
@@ -100,7 +101,8 @@ public final class StaffNode implements AutoCloseable {
             person,
             "POST",
             "/backup/export",
-            "{'filepath':'%s','history':%s}".formatted(file, hasHistory));
+            "{'filepath':'%s','history':%s,'valuesOnly':%s,'partial':true}"
+                .formatted(file, hasHistory, !hasHistory));
     assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
     return Files.readAllBytes(file);
   }
@@ -111,7 +113,7 @@ public final class StaffNode implements AutoCloseable {
         person,
         "POST",
         "/backup/import",
-        "{'filepath':'%s','history':%s}".formatted(file, export[0] != '{'));
+        "{'filepath':'%s','history':%s,'partial':true}".formatted(file, export[0] != '{'));
   }
 
   /**

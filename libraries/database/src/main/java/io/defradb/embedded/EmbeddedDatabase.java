@@ -13,6 +13,7 @@ import io.defradb.error.ErrorCode;
 import io.defradb.logging.Loggers;
 import io.defradb.objects.spi.ThreadTransaction;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -185,45 +186,53 @@ public final class EmbeddedDatabase extends DatabaseSession implements AutoClose
   }
 
   /**
-   * Writes all documents to a JSON file, as of one moment. An existing file is replaced when the
-   * new one is complete. What the file leaves out, such as owners and encryption, is logged. For a
-   * database that syncs, use {@link #exportHistoryTo}.
+   * Writes all documents to a JSON file, as of one moment, with their values and their commits.
+   * Peers recognize the imported commits, so no document or increment counts twice. The file has
+   * deleted documents and the keys of encrypted ones. An existing file is replaced when the new one
+   * is complete.
    *
-   * @throws DefraException if the file cannot be written
+   * @throws DefraException if the file cannot be written, or would lack something
    */
   public void exportTo(Path file) {
     export(file, false);
   }
 
-  /**
-   * Writes all documents with their commits, like {@link #exportTo}. Peers recognize the imported
-   * commits, so no increment counts twice. The file has the keys of encrypted documents.
-   *
-   * @throws DefraException if the file cannot be written, or if retention has cut a history
-   */
+  /** Writes a JSON file like {@link #exportTo(Path)}, with options. */
+  public void exportTo(Path file, BackupOption... options) {
+    export(file, false, options);
+  }
+
+  /** Writes only the commits, as a CAR file, which is smaller than that of {@link #exportTo}. */
   public void exportHistoryTo(Path file) {
     export(file, true);
   }
 
-  private void export(Path file, boolean hasHistory) {
+  private void export(Path file, boolean isHistory, BackupOption... options) {
     open.use(() -> {
-      DatabaseBackup.export(file, hasHistory, exports, engine.database(), services().principal());
+      DatabaseBackup.export(
+          file, isHistory, List.of(options), exports, engine.database(), services().principal());
       return file;
     });
   }
 
   /**
-   * Creates the documents of a file that {@link #exportTo}, {@link #exportHistoryTo} or a node has
-   * written. Their collections must exist. A failed import changes nothing, unless its error says
-   * what is stored. In a file of more than 8 MiB, documents that exist are skipped.
+   * Adds the documents of a file that {@link #exportTo}, {@link #exportHistoryTo} or a node has
+   * written. Their collections must exist. Commits are merged with those of stored documents; from
+   * a file without commits, stored documents are skipped. A failed import changes nothing, unless
+   * its error says what is stored.
    *
-   * @throws DefraException if the file is invalid, or if one of its documents cannot be created
+   * @throws DefraException if the file is invalid or was edited, or if something would be left out
    * @throws IllegalStateException inside {@link #inTransaction}
    */
   public void importFrom(Path file) {
+    importFrom(file, new BackupOption[0]);
+  }
+
+  /** Imports a file like {@link #importFrom(Path)}, with options. */
+  public void importFrom(Path file, BackupOption... options) {
     requireNoTransaction();
     open.use(() -> {
-      DatabaseBackup.restore(file, transactions, services().principal());
+      DatabaseBackup.restore(file, List.of(options), transactions, services().principal());
       return file;
     });
   }

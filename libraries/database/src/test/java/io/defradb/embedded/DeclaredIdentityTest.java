@@ -129,7 +129,7 @@ class DeclaredIdentityTest {
     Path file = Files.writeString(folder.resolve("a.json"), "{\"Article\":[{\"n\":1},{\"n\":1}]}");
 
     db.importFrom(file);
-    assertThatThrownBy(() -> db.importFrom(file)).hasMessageContaining("already exists");
+    db.importFrom(file);
 
     assertThat(query("{ _count(Article: {}) }")).contains("\"_count\":2");
   }

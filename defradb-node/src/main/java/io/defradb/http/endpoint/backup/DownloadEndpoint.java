@@ -44,7 +44,7 @@ record DownloadEndpoint(Transfers transfers) implements Endpoint {
 
   @Override
   public Response handle(HttpCall call) {
-    JsonMembers body = call.bodyJson(BackupRequestBody.SHAPE);
+    JsonMembers body = BackupRequestBody.read(call);
     return call.transact(
         true,
         transaction -> {

@@ -33,7 +33,7 @@ record ExportEndpoint(BackupPaths places) implements Endpoint {
 
   @Override
   public Response handle(HttpCall call) {
-    JsonMembers body = call.bodyJson(BackupRequestBody.SHAPE);
+    JsonMembers body = BackupRequestBody.read(call);
     if (body.text("filepath").isEmpty()) {
       throw new DefraException(ErrorCode.INVALID_ARGUMENT, "invalid file path");
     }

@@ -21,6 +21,7 @@ import io.defradb.http.Response;
 import io.defradb.json.JsonMembers;
 import io.defradb.v019.json.GoJsonWording;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The HTTP endpoint {@code POST /api/v0/backup/import}, which loads documents or their commit
@@ -42,7 +43,11 @@ record ImportEndpoint(BackupPaths places, Database database) implements Endpoint
 
   @Override
   public Response handle(HttpCall call) {
-    JsonMembers body = call.bodyJson(BackupRequestBody.SHAPE);
+    JsonMembers body = BackupRequestBody.read(call);
+    if (!body.texts("collections").isEmpty() || body.isSet("types")) {
+      throw new DefraException(
+          ErrorCode.INVALID_ARGUMENT, "an import takes the whole file: omit collections and types");
+    }
     String upload = body.text("upload");
     BackupFile file =
         upload.isEmpty()
@@ -62,13 +67,46 @@ record ImportEndpoint(BackupPaths places, Database database) implements Endpoint
   }
 
   private Response read(HttpCall call, JsonMembers body, BackupFile file) throws IOException {
-    boolean isHistory = body.flag("history") || (file.upload() != null && file.isHistory());
-    if (isHistory) {
-      requireNoTransaction(call);
+    boolean isPartial = body.flag("partial");
+    HistoryImport history = HistoryImport.open(file);
+    if (history == null && body.flag("history")) {
+      throw new DefraException(
+          ErrorCode.INVALID_ARGUMENT,
+          "not a complete history file: import a file of values without --history",
+          "Filepath",
+          file.path());
     }
-    file.requireKind(isHistory);
-    JsonNode types = call.hasTransaction() ? null : ExportedTypes.read(file, isHistory);
-    if (types != null) {
+    if (history != null && !body.flag("valuesOnly")) {
+      history.requireUnedited(file);
+      addTypes(call, history.types());
+      BackupWarnings warnings =
+          call.hasTransaction()
+              ? importAll(call, file, it -> history.read(it, call.principal(), isPartial))
+              : history.read(database, call.principal(), isPartial);
+      return WarningResponses.of(body, warnings.report(file.path()));
+    }
+    addTypes(call, history == null ? ExportedTypes.read(file, false) : history.types());
+    if (history != null) {
+      call.transact(
+          true,
+          transaction -> {
+            history.requireValuesProtected(transaction.catalog());
+            return true;
+          });
+    }
+    if (!call.hasTransaction() && !file.isSmall()) {
+      return importLarge(call, file, body);
+    }
+    BackupWarnings warnings =
+        importAll(
+            call,
+            file,
+            it -> BackupImport.read(it, call.principal(), file, new GoJsonWording(), isPartial));
+    return WarningResponses.of(body, warnings.report(file.path()));
+  }
+
+  private void addTypes(HttpCall call, @Nullable JsonNode types) {
+    if (types != null && !call.hasTransaction()) {
       call.transact(
           false,
           transaction -> {
@@ -76,21 +114,23 @@ record ImportEndpoint(BackupPaths places, Database database) implements Endpoint
             return true;
           });
     }
-    if (!isHistory && !call.hasTransaction() && !file.isSmall()) {
-      return importLarge(call, file, body.flag("progress"));
-    }
-    BackupWarnings warnings =
-        isHistory
-            ? HistoryImport.read(file, database, call.principal())
-            : call.transact(false, transaction -> importAll(call, transaction, file));
-    return WarningResponses.of(body, warnings.report(file.path()));
   }
 
-  private static BackupWarnings importAll(HttpCall call, Transaction transaction, BackupFile file) {
+  /** An import that needs one transaction. */
+  @FunctionalInterface
+  private interface Import {
+    BackupWarnings run(Transaction transaction) throws IOException;
+  }
+
+  private static BackupWarnings importAll(HttpCall call, BackupFile file, Import work) {
+    return call.transact(false, transaction -> importAll(call, transaction, file, work));
+  }
+
+  private static BackupWarnings importAll(
+      HttpCall call, Transaction transaction, BackupFile file, Import work) {
     boolean isComplete = false;
     try {
-      BackupWarnings warnings =
-          BackupImport.read(transaction, call.principal(), file, new GoJsonWording());
+      BackupWarnings warnings = work.run(transaction);
       isComplete = true;
       return warnings;
     } catch (IOException failure) {
@@ -102,10 +142,12 @@ record ImportEndpoint(BackupPaths places, Database database) implements Endpoint
     }
   }
 
-  private Response importLarge(HttpCall call, BackupFile file, boolean isProgressShown)
+  private Response importLarge(HttpCall call, BackupFile file, JsonMembers body)
       throws IOException {
-    var batches = new LargeImport(file, database, call.principal(), new GoJsonWording());
-    if (isProgressShown) {
+    var batches =
+        new LargeImport(
+            file, database, call.principal(), new GoJsonWording(), body.flag("partial"));
+    if (body.flag("progress")) {
       return Response.events(new ImportProgressStream(batches, file), false);
     }
     try (batches) {
@@ -113,14 +155,6 @@ record ImportEndpoint(BackupPaths places, Database database) implements Endpoint
         // Each step imports a batch.
       }
       return Response.json(ImportProgressStream.result(batches, file).endObject());
-    }
-  }
-
-  /** Rejects explicit transactions, because a very large restore needs several of its own. */
-  private static void requireNoTransaction(HttpCall call) {
-    if (call.hasTransaction()) {
-      throw new DefraException(
-          ErrorCode.INVALID_ARGUMENT, "a restore uses its own transactions: omit x-defradb-tx");
     }
   }
 }

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,6 +65,13 @@ final class BackupFields implements FieldKinds {
   /** Returns the name of a key's relation for messages, such as {@code Post.author}. */
   String linkName(String key) {
     return collection.name() + "." + key.substring(0, key.length() - KEY_SUFFIX.length());
+  }
+
+  /** Returns the fields with a read permission, such as {@code Employee.salary}. */
+  static Stream<String> secrets(CollectionVersion collection) {
+    return collection.fieldPolicies().keySet().stream()
+        .filter(collection::isSecret)
+        .map(field -> collection.name() + "." + field);
   }
 
   /** Returns the values that are set, by name. */

@@ -45,13 +45,6 @@ public record BackupFile(Path path, @Nullable Spool upload) implements BackupSou
     }
   }
 
-  /** Returns whether the file begins like an export with history. */
-  public boolean isHistory() throws IOException {
-    try (InputStream in = open()) {
-      return ExistingBackup.isHistory(in);
-    }
-  }
-
   /** Writes the content of a file, and returns what it leaves out. */
   @FunctionalInterface
   public interface Content {
@@ -142,25 +135,6 @@ public record BackupFile(Path path, @Nullable Spool upload) implements BackupSou
       return new BufferedInputStream(Files.newInputStream(path), 1 << 16);
     } catch (IOException failure) {
       throw failed("failed to open file", "open", path, failure);
-    }
-  }
-
-  /**
-   * Rejects a file of values that is to be restored as a history, and the reverse.
-   *
-   * @throws DefraException INVALID_ARGUMENT, also if it cannot be read
-   */
-  public void requireKind(boolean isHistory) {
-    try (InputStream in = open()) {
-      if (isHistory ? in.read() == '{' : ExistingBackup.isHistory(in)) {
-        String text =
-            isHistory
-                ? "not a complete history file: it is a JSON file, import it without --history"
-                : "the file is an export with history: import it with --history";
-        throw new DefraException(ErrorCode.INVALID_ARGUMENT, text, "Filepath", path);
-      }
-    } catch (IOException failure) {
-      throw unreadable(failure);
     }
   }
 

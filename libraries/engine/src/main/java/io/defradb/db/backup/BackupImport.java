@@ -7,8 +7,9 @@ import io.defradb.json.JsonWording;
 import java.io.IOException;
 
 /**
- * Imports a JSON backup in one transaction, completely or not at all, and restores the references
- * between documents. DocIDs are derived from the values. Use {@link LargeImport} for larger files.
+ * Imports the values of a JSON backup in one transaction, completely or not at all, and restores
+ * the references between documents. DocIDs are derived from the values. Use {@link LargeImport} for
+ * larger files.
  */
 public final class BackupImport {
   /**
@@ -42,34 +43,23 @@ public final class BackupImport {
    * Imports the whole file. After a failure the caller must discard the transaction.
    *
    * @param wording words the errors of the file's JSON
+   * @param isPartial whether the import may leave documents out
    * @throws DefraException INVALID_JSON, COLLECTION_NOT_FOUND, and the errors of a create
    */
   public static BackupWarnings read(
-      Transaction transaction, Principal principal, BackupSource file, JsonWording wording)
+      Transaction transaction,
+      Principal principal,
+      BackupSource file,
+      JsonWording wording,
+      boolean isPartial)
       throws IOException {
-    var warnings = new BackupWarnings();
-    try (var imported = new ImportedDocuments()) {
-      var documents = new DocumentImport(transaction, principal, imported, null);
-      try (BackupReader reader = reader(transaction, file, wording)) {
-        for (BackupDocument next = reader.next(); next != null; next = reader.next()) {
-          documents.create(next, warnings);
-          imported.keep();
-        }
+    try (var batches =
+        new BatchedImport(
+            file, RestoreTransactions.together(transaction), principal, wording, isPartial)) {
+      while (batches.step()) {
+        // Each step imports a batch.
       }
-      if (imported.hasMoved()) {
-        try (BackupReader reader = reader(transaction, file, wording)) {
-          for (BackupDocument next = reader.next(); next != null; next = reader.next()) {
-            documents.correct(next);
-          }
-        }
-      }
+      return batches.warnings();
     }
-    return warnings;
-  }
-
-  private static BackupReader reader(
-      Transaction transaction, BackupSource file, JsonWording wording) throws IOException {
-    return new BackupReader(
-        file.open(), name -> BackupExport.collection(transaction.catalog(), name), wording);
   }
 }

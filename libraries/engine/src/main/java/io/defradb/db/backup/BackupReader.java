@@ -21,6 +21,7 @@ import io.defradb.text.TextPosition;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -134,7 +135,7 @@ final class BackupReader implements AutoCloseable {
             isAtEnd = true;
             break;
           }
-          if (json.currentName().equals(ExportedTypes.KEY)) {
+          if (List.of(ExportedTypes.KEY, JsonHistory.KEY).contains(json.currentName())) {
             require(token(json), JsonToken.START_OBJECT, "expected JSON object");
             json.skipChildren();
             continue;

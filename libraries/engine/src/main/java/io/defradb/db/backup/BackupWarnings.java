@@ -1,8 +1,13 @@
 package io.defradb.db.backup;
 
-import io.defradb.acp.Principal;
+import io.defradb.db.Transaction;
 import io.defradb.db.identity.InitialCounters;
+import io.defradb.db.retention.marker.DocumentMarkers;
+import io.defradb.db.retention.marker.Eviction;
+import io.defradb.document.DocId;
 import io.defradb.document.Value;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.logging.Loggers;
 import io.defradb.schema.CollectionVersion;
 import java.nio.file.Path;
@@ -12,91 +17,121 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Collects what an export leaves out, and what an import cannot restore. Each kind becomes one
- * message, which names the collections or fields that it concerns. Not thread-safe.
+ * Decides what happens if an export or import would leave something out. It fails, unless its
+ * caller has asked for a partial result; then each kind of loss becomes one warning, which names
+ * the collections or fields that it concerns. Not thread-safe.
  */
 public final class BackupWarnings {
   private static final Logger LOG = Loggers.get("db");
   private static final int NAMES_MAX = 20;
 
-  /** The kinds of warnings, with their messages. */
+  /** The kinds of warnings, with their causes and remedies. */
   enum Kind {
-    /** It does not say whether there are such documents, because the caller may not know that. */
-    OTHER_OWNERS(
-        "documents of other owners in %s are left out, unless this identity may read them. For a"
-            + " complete backup, use defradb backup create"),
-    RIGHTS(
-        "owners and relationships of the documents in %s are left out: after an import, all belong"
-            + " to the importing identity. A backup by defradb backup create keeps them"),
+    /** It has no number, because the caller may not know how many documents others have. */
+    UNREADABLE(
+        "the export lacks documents of %s that its identity may not read",
+        "Give the identity of their owner or of the node"),
+    RELATIONSHIPS(
+        "the export lacks relationships of documents in %s that belong to other owners",
+        "Give the identity of the node"),
     SECRET_FIELDS(
-        "values of %s are left out where this identity may not read them or this node lacks their keys. Readers of the file can read the other values"),
-    SEALED(
-        "values of %s stay encrypted and are not shown, because the file lacks their keys or this node lacks their @permission"),
+        "the export lacks values of %s that its identity may not read, or whose keys this node lacks",
+        "Give an identity that may read them, on a node that has the keys"),
+    EVICTED("the export lacks documents of %s that this node has evicted", "Export at a keeper"),
+    CUT(
+        "the export lacks the commits of documents in %s, whose histories are cut and cannot be"
+            + " summarized",
+        "Export at a keeper"),
+    INACTIVE(
+        "the export lacks the documents of %s, which has no active version",
+        "Activate a version, or name the other collections"),
+    DEFINITIONS("the types in the export lack %s", "Export without types"),
     DECRYPTED(
-        "encrypted documents in %s are written as plain text, and an import creates them"
-            + " unencrypted. An export with --history keeps their encryption"),
-    KEYS("the file holds the keys of the encrypted documents in %s: its readers can decrypt them"),
-    LINKS(
-        "the links %s lead into collections that are not in this file. An import gives changed"
-            + " documents new DocIDs, so such links can be lost. Export related collections into"
-            + " one file, or use --history"),
+        "an import of only the values creates the encrypted documents of %s without encryption",
+        "Export the commits, too"),
     LINKED(
-        "changed documents get new DocIDs on import, so the links %s, which are not in this file,"
-            + " can be lost. Export related collections into one file, or use --history"),
-    COUNTERS(
-        "the file has only the totals of the counters %s. If the importing database syncs with a"
-            + " peer that has the same documents, their increments count twice. Fill it by the sync"
-            + " alone, or export with the history (--history, exportHistoryTo)"),
-    LINK_TARGETS("the links %s lead into collections that are not in this file: back them up, too"),
+        "an import of only the values gives changed documents new DocIDs, which breaks the links %s",
+        "Export the related collections into the same file, or export the commits, too"),
     NEW_OWNER(
-        "owners and relationships were not restored: new documents in %s belong to the importing"
-            + " identity, and their former owners and readers have no access"),
-    NO_OWNER(
-        "the import had no identity: new documents in %s have no owner, and everyone can read and"
-            + " change them"),
-    NO_POLICY(
-        "the documents in %s were protected by a policy, but this node has none for them: everyone"
-            + " can read and change them"),
+        "documents of %s get the importing identity as their owner, and lose their relationships",
+        "Import with the identity of their owner, of the node or of an administrator"),
+    SEALED(
+        "values of %s stay encrypted, because the file lacks their keys or this node lacks their"
+            + " @permission",
+        "Export with an identity that may read them, and add the @permission"),
     UNAPPLIED(
-        "the values of %s are stored but not shown, because this node lacks these fields or defines"
-            + " them differently"),
-    ERASED("documents of %s are left out, because they were erased"),
-    DEFINITIONS("the types in the file lack %s"),
-    NOT_UNIQUE("restored documents violate a unique index of %s");
+        "values of %s are not shown, because this node lacks these fields or defines them"
+            + " differently",
+        "Add the fields as on the exporting node"),
+    INEXACT(
+        "counters of %s may lack increments, because their histories are cut",
+        "Import into a node without these documents"),
+    NOT_UNIQUE(
+        "imported documents violate a unique index of %s",
+        "Change the stored documents, or drop the index"),
+    ERASED("the import leaves out documents of %s, because they were erased", "Use a later export"),
+    STAYS_EVICTED(
+        "the import leaves out documents of %s that this node has evicted", "Import at a keeper"),
+    EXISTING("stored documents of %s stay as they are, whatever values the file has", null),
+    COUNTERS(
+        "the file has only the totals of the counters %s. If this database syncs with a peer that"
+            + " has the same documents, their increments count twice",
+        null);
 
     private final String format;
 
-    Kind(String format) {
+    /** Is {@code null} if nothing is lost. */
+    private final @Nullable String remedy;
+
+    Kind(String format, @Nullable String remedy) {
       this.format = format;
+      this.remedy = remedy;
     }
   }
 
+  private final boolean isPartial;
   private final Map<Kind, SortedSet<String>> names = new EnumMap<>(Kind.class);
 
+  /** Begins an export or import. {@code isPartial} says whether its caller accepts losses. */
+  BackupWarnings(boolean isPartial) {
+    this.isPartial = isPartial;
+  }
+
+  /** Adds a warning. Throws INVALID_ARGUMENT for a loss that the caller has not accepted. */
   void add(Kind kind, String name) {
+    if (kind.remedy != null && !isPartial) {
+      throw new DefraException(
+          ErrorCode.INVALID_ARGUMENT,
+          kind.format.replace("%s", name) + ". " + kind.remedy + ", or accept this with --partial");
+    }
     names.computeIfAbsent(kind, any -> new TreeSet<>()).add(name);
   }
 
-  /** Notes that an import has created a document. */
-  void noteCreated(CollectionVersion collection, Principal importer) {
-    if (collection.policy() != null) {
-      add(importer.isAnonymous() ? Kind.NO_OWNER : Kind.NEW_OWNER, collection.name());
+  /** Notes a document that cannot be imported, because it was erased or evicted. Returns if so. */
+  boolean noteForgotten(
+      Transaction transaction, CollectionVersion collection, @Nullable DocId docId) {
+    if (docId == null) {
+      return false;
     }
+    DocumentMarkers markers = transaction.markers().of(collection.collectionId(), docId);
+    Eviction eviction = markers.eviction();
+    boolean isEvicted = eviction != null && !eviction.heads().isEmpty() && !eviction.isReturning();
+    boolean isErased = markers.isErased();
+    if (isErased || isEvicted) {
+      add(isErased ? Kind.ERASED : Kind.STAYS_EVICTED, collection.name());
+    }
+    return isErased || isEvicted;
   }
 
-  /** Notes the counters of a document that is exported or imported without its history. */
+  /** Notes the counters of a document that is imported without its history. */
   void noteCounters(CollectionVersion collection, Map<String, Value> values) {
     InitialCounters.among(collection, values)
         .keySet()
         .forEach(field -> add(Kind.COUNTERS, collection.name() + "." + field));
-  }
-
-  /** Notes a part of the schema, such as a lens, that the types of an export lack. */
-  public void noteOmittedDefinition(String what) {
-    add(Kind.DEFINITIONS, what);
   }
 
   public List<String> messages() {

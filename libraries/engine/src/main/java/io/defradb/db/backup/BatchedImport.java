@@ -12,13 +12,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Imports a JSON backup of any size in batches of documents, for which {@link LargeImport} provides
- * the transactions. Existing documents stay unchanged, so an import can be repeated. For one thread
- * at a time.
+ * Imports a JSON backup of any size in batches of documents, for which the caller provides the
+ * transactions. Existing documents stay unchanged, so an import can be repeated. For one thread at
+ * a time.
  */
 public final class BatchedImport implements AutoCloseable {
   private static final int BATCH_DOCUMENTS_MAX = 500;
-  private static final long BATCH_BYTES_MAX = 4L << 20;
+  private static final long BATCH_BYTES_MAX = BackupMemory.count(4 << 20, 4);
 
   private final BackupSource file;
   private final HistoryRestore.Transactions transactions;
@@ -26,7 +26,7 @@ public final class BatchedImport implements AutoCloseable {
   private final JsonWording wording;
   private final long documents;
   private final ImportedDocuments imported = new ImportedDocuments();
-  private final BackupWarnings warnings = new BackupWarnings();
+  private final BackupWarnings warnings;
   private final ChangedDocuments changed = new ChangedDocuments();
   private BackupReader reader;
   private boolean isCorrecting;
@@ -46,14 +46,17 @@ public final class BatchedImport implements AutoCloseable {
    * Opens an import and checks the whole file, without changing anything.
    *
    * @param wording words the errors of the file's JSON
+   * @param isPartial whether the import may leave documents out
    * @throws DefraException INVALID_JSON, COLLECTION_NOT_FOUND
    */
   BatchedImport(
       BackupSource file,
       HistoryRestore.Transactions transactions,
       Principal principal,
-      JsonWording wording)
+      JsonWording wording,
+      boolean isPartial)
       throws IOException {
+    this.warnings = new BackupWarnings(isPartial);
     this.file = file;
     this.transactions = transactions;
     this.principal = principal;

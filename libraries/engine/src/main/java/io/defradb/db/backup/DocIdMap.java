@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A map of document IDs, used to translate between old and new IDs during backup export and import,
- * that spills to disk when it grows large. The first {@value #IN_MEMORY_MAX} entries are in memory,
- * the others in a temporary file. Not thread-safe.
+ * that spills to disk when it grows large. The first entries are in memory, the others in a
+ * temporary file. Not thread-safe.
  */
 final class DocIdMap implements AutoCloseable {
-  private static final int IN_MEMORY_MAX = 30_000;
+  private static final int IN_MEMORY_MAX = BackupMemory.count(30_000, 512);
 
   private final Map<DocId, Imported> inMemory = new HashMap<>();
   private @Nullable DocIdFile onDisk;

@@ -46,7 +46,7 @@ final class DocumentImport {
   private final Principal principal;
   private final DocumentWriter writer;
   private final ImportedDocuments imported;
-  private final @Nullable ChangedDocuments changed;
+  private final ChangedDocuments changed;
   private final Map<String, BackupFields> fieldsByCollection = new HashMap<>();
 
   /** The values for creating a document, so that it gets {@code docId}. */
@@ -55,14 +55,13 @@ final class DocumentImport {
   /**
    * Begins an import within a transaction.
    *
-   * @param changed the changed documents of the file; existing documents then stay unchanged.
-   *     {@code null}: an existing document is an error
+   * @param changed the changed documents of the file
    */
   DocumentImport(
       Transaction transaction,
       Principal principal,
       ImportedDocuments imported,
-      @Nullable ChangedDocuments changed) {
+      ChangedDocuments changed) {
     this.transaction = transaction;
     this.principal = principal;
     this.writer = transaction.writer(principal).forCopies();
@@ -71,34 +70,32 @@ final class DocumentImport {
   }
 
   /**
-   * Creates a document. Returns false if it existed before, or was erased.
+   * Creates a document. Returns false if it existed before, or is left out.
    *
    * @throws DefraException COLLECTION_NOT_FOUND, and the errors of a create
    */
   boolean create(BackupDocument document, BackupWarnings warnings) throws IOException {
     BackupFields fields = fields(document);
-    if (!isErased(fields, document.formerId()) && !isErased(fields, document.newId())) {
-      try {
-        Map<String, Value> values = values(document, fields);
-        boolean isNew = create(document, fields, values);
-        if (isNew) {
-          warnings.noteCounters(fields.collection(), values);
-          warnings.noteCreated(fields.collection(), principal);
-        }
-        return isNew;
-      } catch (DefraException refused) {
-        if (refused.code() != ErrorCode.DOCUMENT_ERASED) {
-          throw refused;
-        }
+    if (warnings.noteForgotten(transaction, fields.collection(), document.formerId())
+        || warnings.noteForgotten(transaction, fields.collection(), document.newId())) {
+      return false;
+    }
+    try {
+      Map<String, Value> values = values(document, fields);
+      boolean isNew = create(document, fields, values);
+      if (isNew) {
+        warnings.noteCounters(fields.collection(), values);
+      } else {
+        warnings.add(BackupWarnings.Kind.EXISTING, document.collection());
+      }
+      return isNew;
+    } catch (DefraException refused) {
+      if (refused.code() != ErrorCode.DOCUMENT_ERASED) {
+        throw refused;
       }
     }
     warnings.add(BackupWarnings.Kind.ERASED, document.collection());
     return false;
-  }
-
-  private boolean isErased(BackupFields fields, @Nullable DocId docId) {
-    return docId != null
-        && transaction.markers().erasedAt(fields.collection().collectionId(), docId).isPresent();
   }
 
   private boolean create(BackupDocument document, BackupFields fields, Map<String, Value> values)
@@ -133,7 +130,8 @@ final class DocumentImport {
       }
     } catch (DefraException refused) {
       isNew = false;
-      if (changed == null || refused.code() != ErrorCode.DOCUMENT_EXISTS) {
+      if (refused.code() != ErrorCode.DOCUMENT_EXISTS
+          || (document.name() == null && imported.findCreated(docId) != null)) {
         throw notSaved(document, refused);
       }
     }
@@ -150,9 +148,7 @@ final class DocumentImport {
           writer.create(fields.collection(), linked, DocumentWriter.EncryptionChoice.NONE));
       return true;
     } catch (DefraException refused) {
-      if (changed == null
-          || (refused.code() != ErrorCode.DOCUMENT_EXISTS
-              && refused.code() != ErrorCode.KEY_DELETED)) {
+      if (refused.code() != ErrorCode.DOCUMENT_EXISTS && refused.code() != ErrorCode.KEY_DELETED) {
         throw notSaved(document, refused);
       }
       DocId docId = byKey(fields, linked);
@@ -160,9 +156,24 @@ final class DocumentImport {
       if (other != null && !document.isOf(other.formerId())) {
         throw notSaved(document, refused); // the file has two documents with this key
       }
+      if (document.name() == null && differs(fields, docId, values)) {
+        throw notSaved(document, refused); // no export, and no repetition of this import
+      }
       note(document, docId);
       return false;
     }
+  }
+
+  /** Returns whether a stored document lacks some of these values, apart from references. */
+  private boolean differs(BackupFields fields, DocId docId, Map<String, Value> values) {
+    Map<String, Value> lacking = new HashMap<>(values);
+    lacking.keySet().removeAll(fields.keys().keySet());
+    lacking.values().removeIf(Value::isNull);
+    transaction
+        .documents(principal)
+        .get(fields.collection(), docId, true)
+        .ifPresent(stored -> fields.values(stored).forEach(lacking::remove));
+    return !lacking.isEmpty();
   }
 
   /** Translates the references in a key, because {@link #correct} cannot change them later. */
@@ -187,15 +198,12 @@ final class DocumentImport {
   }
 
   private void note(BackupDocument document, DocId docId) throws IOException {
-    DocId name = document.name();
-    if (name != null) {
-      DocId formerId = document.formerId();
-      imported.add(name, new Imported(docId, formerId == null ? name : formerId));
-    }
+    DocId name = Objects.requireNonNullElse(document.name(), docId);
+    imported.add(name, new Imported(docId, Objects.requireNonNullElse(document.formerId(), name)));
   }
 
   /**
-   * Returns whether this node still has a changed document under the DocID that it had when it was
+   * Returns whether this node still has a document under the DocID that it had when it was
    * exported. If another document of the file gets that DocID on import, the stored document can
    * come from an earlier run. This is ruled out if the stored values are those of this document, or
    * if the other document is also stored under its former DocID.
@@ -203,15 +211,20 @@ final class DocumentImport {
   private boolean isHereAsExported(BackupDocument document, BackupFields fields)
       throws IOException {
     DocId formerId = document.formerId();
-    if (changed == null || formerId == null || formerId.equals(document.newId())) {
+    if (formerId == null) {
       return false;
+    }
+    if (formerId.equals(document.newId())) {
+      return isStored(fields, formerId)
+          && changed.formerId(formerId) == null
+          && imported.find(formerId) == null;
     }
     if (document.newId() != null && document.newId().equals(valueId(fields, formerId))) {
       return true;
     }
     DocId at = formerId;
     for (int i = 0; i < RENAMED_MAX; i++) {
-      if (transaction.documents(principal).get(fields.collection(), at, true).isEmpty()) {
+      if (!isStored(fields, at)) {
         return false;
       }
       DocId other = changed.formerId(at);
@@ -223,13 +236,18 @@ final class DocumentImport {
     return false;
   }
 
+  /** Returns whether this node has a document, also a deleted one or one of another owner. */
+  private boolean isStored(BackupFields fields, DocId docId) {
+    return transaction.commits().tip(fields.collection(), docId).isPresent();
+  }
+
   /**
    * Returns whether {@code docId} belongs to another changed document of the file, which this node
    * has as it was exported.
    */
   private boolean isOfAnother(BackupDocument document, BackupFields fields, DocId docId)
       throws IOException {
-    DocId newId = changed == null || document.isOf(docId) ? null : changed.newId(docId);
+    DocId newId = document.isOf(docId) ? null : changed.newId(docId);
     return newId != null && newId.equals(valueId(fields, docId));
   }
 

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * Checks whether an existing file is a database backup, so that a new export may safely overwrite
@@ -55,7 +56,7 @@ public final class ExistingBackup {
         return false;
       }
       while (json.nextToken() == JsonToken.FIELD_NAME) {
-        if (json.currentName().equals(ExportedTypes.KEY)) {
+        if (List.of(ExportedTypes.KEY, JsonHistory.KEY).contains(json.currentName())) {
           return true;
         }
         if (json.nextToken() != JsonToken.START_ARRAY) {

@@ -9,20 +9,22 @@ import io.defradb.dag.EncryptionBlock;
 import io.defradb.dag.SealedBlocks;
 import io.defradb.db.CommitAccess;
 import io.defradb.db.CommitReader;
+import io.defradb.db.DocumentSummary;
 import io.defradb.db.Transaction;
 import io.defradb.db.backup.BackupWarnings.Kind;
-import io.defradb.db.retention.marker.HistoryCut;
+import io.defradb.db.keys.StoredFields;
+import io.defradb.db.log.LogEntry;
+import io.defradb.db.merge.FirstCommit;
+import io.defradb.db.retention.summary.SummaryReader;
+import io.defradb.db.retention.summary.SummaryRequest;
 import io.defradb.db.secret.FieldKeys;
-import io.defradb.error.DefraException;
-import io.defradb.error.ErrorCode;
+import io.defradb.document.DocId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -33,93 +35,83 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a backup with the full commit history of all documents that the caller may read, including
- * deleted ones, as an IPLD CAR file. It includes the keys of encrypted documents, just as a JSON
- * export includes their values. Holds the CIDs of one document in memory at a time.
+ * Writes the commits of all documents that the caller may read, including deleted ones, as an IPLD
+ * CAR file. It includes the keys of encrypted documents, just as a JSON export includes their
+ * values. Use an instance once.
  */
-public final class HistoryExport {
+final class HistoryExport {
   private final Transaction transaction;
   private final CommitReader commits;
-  private final CommitAccess access;
   private final Principal principal;
+  private final ExportOmissions omissions;
+  private final CarWriter car;
+  private long units;
 
-  public HistoryExport(Transaction transaction, Principal principal) {
-    this.transaction = transaction;
+  /** The key that was written last. Most encrypted documents have one key for all blocks. */
+  private @Nullable Cid lastKey;
+
+  HistoryExport(ExportOmissions omissions, OutputStream out) {
+    this.transaction = omissions.transaction();
     this.commits = transaction.commits();
-    this.access = new CommitAccess(transaction, principal);
-    this.principal = principal;
-  }
-
-  /** Writes the complete export, and returns what it leaves out; does not close {@code out}. */
-  public BackupWarnings write(List<CollectionVersion> collections, OutputStream out)
-      throws IOException {
-    return write(collections, null, out);
+    this.principal = omissions.principal();
+    this.omissions = omissions;
+    this.car = new CarWriter(out);
   }
 
   /**
-   * Writes an export that begins with the description of its types.
+   * Writes the complete file.
    *
    * @param types {@code null} = none
+   * @param values describes the JSON export that carries the file; {@code null} = there is none
    */
-  public BackupWarnings write(
-      List<CollectionVersion> collections, @Nullable ExportedTypes types, OutputStream out)
+  void write(@Nullable ExportedTypes types, HistoryMark.@Nullable Values values)
       throws IOException {
-    var car = new CarWriter(out);
-    byte[] start = new HistoryMark.Start().encode();
-    car.header(List.of(BlockCodec.cid(start)));
-    car.block(BlockCodec.cid(start), start);
-    write(car, new HistoryMark.Collections(collections.stream().map(this::entry).toList()));
+    List<CollectionVersion> collections = omissions.exported();
+    var start = new HistoryMark.Start();
+    car.header(List.of(BlockCodec.cid(start.encode())));
+    write(start);
+    write(new HistoryMark.Collections(collections.stream().map(this::entry).toList()));
     if (types != null) {
-      write(car, new HistoryMark.Types(types.json()));
+      write(new HistoryMark.Types(types.json()));
     }
-    var omissions = new ExportOmissions(transaction, principal, collections, this::carriesRights);
+    if (values != null) {
+      write(values);
+    }
     Map<String, CollectionVersion> wanted = new HashMap<>();
-    for (CollectionVersion collection : collections) {
-      wanted.put(collection.collectionId(), collection);
-      var fields = new BackupFields(collection);
-      for (String key : omissions.outwardKeys(fields)) {
-        omissions.warnings().add(Kind.LINK_TARGETS, fields.linkName(key));
-      }
-    }
-    long units = 0;
+    collections.forEach(collection -> wanted.put(collection.collectionId(), collection));
+    Set<String> incomplete = new HashSet<>();
+    var access = new CommitAccess(transaction, principal);
     Iterator<CommitReader.DocumentHeads> documents = commits.allHeads();
     while (documents.hasNext()) {
       CommitReader.DocumentHeads document = documents.next();
       CollectionVersion collection = wanted.get(document.collectionId());
       if (collection != null && access.isVisible(document.docId())) {
-        if (commits.isCut(document.docId())) {
-          throw HistoryCut.missing(document.docId());
-        }
-        String docId = document.docId().text();
-        if (carriesRights(collection)) {
-          write(car, CarriedRights.read(transaction, collection, document.docId()));
-        }
-        if (writeHistory(car, document.collectionId(), docId, document.composite())) {
-          omissions.warnings().add(Kind.KEYS, collection.name());
-        }
-        units++;
+        writeDocument(collection, document.docId(), document.composite());
+      } else if (collection != null) {
+        omissions.warnings().add(Kind.UNREADABLE, collection.name());
+        incomplete.add(collection.collectionId());
       }
     }
     for (CollectionVersion collection : collections) {
-      // A chain links to every document, so it is useless to a principal that may not read all.
-      boolean isShown = collection.policy() == null || principal.isTrusted();
-      if (collection.isBranchable() && isShown) {
-        writeHistory(car, collection.collectionId(), null, commits.collectionHeads(collection));
-        units++;
+      // A chain links to every document, so it is useless without one of them.
+      if (collection.isBranchable() && !incomplete.contains(collection.collectionId())) {
+        List<Cid> heads = commits.collectionHeads(collection);
+        walk(collection).chain(heads);
+        endUnit(new HistoryMark.Unit(collection.collectionId(), null, heads));
       }
     }
-    write(car, new HistoryMark.End(units, car.blocks()));
-    return omissions.warnings();
+    write(new HistoryMark.End(units, car.blocks()));
   }
 
-  private static void write(CarWriter car, HistoryMark mark) throws IOException {
+  private void write(HistoryMark mark) throws IOException {
     byte[] bytes = mark.encode();
     car.block(BlockCodec.cid(bytes), bytes);
   }
 
-  /** Only the node itself may learn all owners and relationships. */
-  private boolean carriesRights(CollectionVersion collection) {
-    return principal.isTrusted() && CarriedRights.areStored(transaction, collection);
+  private void endUnit(HistoryMark.Unit unit) throws IOException {
+    write(unit);
+    units++;
+    lastKey = null;
   }
 
   private HistoryMark.Collections.Entry entry(CollectionVersion collection) {
@@ -134,80 +126,85 @@ public final class HistoryExport {
         collection.collectionId(), collection.name(), collection.policy() != null, fields);
   }
 
-  /** Writes a unit, and returns whether it has encrypted commits. */
-  private boolean writeHistory(
-      CarWriter car, String collectionId, @Nullable String docId, List<Cid> heads)
+  private void writeDocument(CollectionVersion collection, DocId docId, List<Cid> heads)
       throws IOException {
-    Set<Cid> seen = new HashSet<>();
-    Deque<Cid> open = new ArrayDeque<>();
-    heads.forEach(head -> add(head, seen, open));
-    boolean isEncrypted = false;
-    while (!open.isEmpty()) {
-      Cid cid = open.remove();
-      Bytes raw = raw(cid);
-      car.block(cid, raw.unsafeArray());
-      if (!BlockCodec.isCommit(raw.unsafeArray())) {
-        continue;
-      }
-      Block block = BlockCodec.read(raw.unsafeArray());
-      Cid encryption = block.encryption();
-      if (SealedBlocks.isSealed(block)) {
-        writeFieldKey(car, collectionId, block);
-      } else if (encryption != null && seen.add(encryption)) {
-        writeKey(car, encryption);
-        isEncrypted = true;
-      }
-      Cid signature = block.signature();
-      if (signature != null) {
-        add(signature, seen, open);
-      }
-      for (Cid head : block.heads()) {
-        add(head, seen, open);
-      }
-      if (docId != null) { // a chain links to commits of documents, which are in earlier units
-        for (DagLink link : block.links()) {
-          add(link.cid(), seen, open);
+    omissions.noteHidden(collection, docId);
+    if (!commits.isCut(docId)) {
+      walk(collection).document(heads);
+    } else if (!writeSummary(collection, docId)) {
+      omissions.warnings().add(Kind.CUT, collection.name());
+      return;
+    }
+    if (CarriedRights.areStored(transaction, collection)) {
+      write(CarriedRights.read(transaction, principal, collection, docId, omissions.warnings()));
+    }
+    endUnit(new HistoryMark.Unit(collection.collectionId(), docId.text(), heads));
+  }
+
+  /** Writes the state of a document whose history is cut. Returns false if it has no summary. */
+  private boolean writeSummary(CollectionVersion collection, DocId docId) throws IOException {
+    LogEntry first = FirstCommit.entry(transaction, collection, docId).orElse(null);
+    if (first == null
+        || transaction.markers().of(collection.collectionId(), docId).eviction() != null
+        || !transaction.merger().unappliedFields(collection, docId).isEmpty()) {
+      return false;
+    }
+    var newest = new SummaryRequest(docId, true, Long.MAX_VALUE, List.of());
+    DocumentSummary summary =
+        new SummaryReader(transaction, collection, newest).read(List.of(first), Long.MAX_VALUE);
+    HistoryWalk walk = walk(collection);
+    for (Cid commit : summary.commits()) {
+      for (DagLink link : walk.visit(commit).links()) {
+        if (commits.raw(link.cid()) != null) { // a block that a cut commit shares can be gone
+          walk.visit(link.cid());
         }
       }
     }
-    byte[] mark = new HistoryMark.Unit(collectionId, docId, heads).encode();
-    car.block(BlockCodec.cid(mark), mark);
-    return isEncrypted;
-  }
-
-  private static void add(Cid cid, Set<Cid> seen, Deque<Cid> open) {
-    if (seen.add(cid)) {
-      open.add(cid);
+    for (CollectionField field : collection.fields()) {
+      DocumentSummary.Field state = summary.fields().get(field.name());
+      if (state != null && StoredFields.isFloatCounter(field)) {
+        walk.chain(state.heads());
+      }
     }
+    write(new HistoryMark.Summary(docId.text(), summary));
+    return true;
   }
 
-  /**
-   * Writes a key after the first block that needs it. Omits a key that this node never received.
-   */
-  private void writeKey(CarWriter car, Cid encryption) throws IOException {
+  /** Returns a walk that writes each block, followed by its key and its signature. */
+  private HistoryWalk walk(CollectionVersion collection) {
+    return new HistoryWalk(
+        commits,
+        (cid, raw, block) -> {
+          car.block(cid, raw.unsafeArray());
+          Cid encryption = block.encryption();
+          if (SealedBlocks.isSealed(block)) {
+            writeFieldKey(collection, block);
+          } else if (encryption != null && !encryption.equals(lastKey)) {
+            writeKey(encryption);
+          }
+          Cid signature = block.signature();
+          if (signature != null) {
+            car.block(signature, HistoryWalk.raw(commits, signature).unsafeArray());
+          }
+        });
+  }
+
+  /** Omits a key that this node never received. */
+  private void writeKey(Cid encryption) throws IOException {
     Bytes key = transaction.merger().key(encryption);
     if (key != null) {
       car.block(encryption, key.unsafeArray());
     }
+    lastKey = encryption;
   }
 
   /** Writes the key of a secret value if the caller may read the field. */
-  private void writeFieldKey(CarWriter car, String collectionId, Block sealed) throws IOException {
-    CollectionVersion collection = transaction.catalog().activeById(collectionId).orElseThrow();
+  private void writeFieldKey(CollectionVersion collection, Block sealed) throws IOException {
     var delta = (Delta.Lww) sealed.delta();
     EncryptionBlock key = FieldKeys.of(transaction, collection).keyOf(sealed).orElse(null);
     if (key != null
         && transaction.fields(principal).mayRead(collection, delta.docId(), delta.fieldName())) {
       car.block(Objects.requireNonNull(sealed.encryption()), key.encode());
     }
-  }
-
-  private Bytes raw(Cid cid) {
-    Bytes raw = commits.raw(cid);
-    if (raw == null) {
-      throw new DefraException(
-          ErrorCode.BLOCK_NOT_FOUND, "a block of the history is missing", "Cid", cid);
-    }
-    return raw;
   }
 }

@@ -1,6 +1,9 @@
 package io.defradb.db.backup;
 
 import io.defradb.acp.DocumentAccess.Relationship;
+import io.defradb.db.DocumentSummary;
+import io.defradb.db.log.ByteSink;
+import io.defradb.db.log.ByteSource;
 import io.defradb.error.DefraException;
 import io.defradb.ipld.CborReader;
 import io.defradb.ipld.CborWriter;
@@ -18,7 +21,9 @@ import org.jspecify.annotations.Nullable;
  * {"defradb-history": {"version": 1}}                                first, and the file's root
  * {"collections": [[id, name, has a policy, [field..]]..]}           second; older files lack it
  * {"types": bytes}                                                   third; optional
- * {"rights": [docID, owner, [[relation, actor]..]]}                  before a document; optional
+ * {"values": [digest, [collection..], [field..]]}                    next, in a JSON export
+ * {"summary": [docID, bytes]}                                        before a unit; optional
+ * {"rights": [docID, owner, [[relation, actor]..]]}                  before a unit; optional
  * {"unit": {"docID": text or null, "heads": [link..], "collection": text}}   after its blocks
  * {"end": {"units": n, "blocks": n}}                                 last, if the file is complete
  * </pre>
@@ -75,7 +80,35 @@ sealed interface HistoryMark {
   }
 
   /**
-   * The rights of the next document.
+   * Describes the values of the JSON export that carries the file.
+   *
+   * @param digest see {@link ValuesDigest}
+   * @param encrypted the names of the collections with encrypted documents
+   * @param secrets see {@link BackupFields#secrets}
+   */
+  record Values(Bytes digest, List<String> encrypted, List<String> secrets) implements HistoryMark {
+    @Override
+    public byte[] encode() {
+      var out = new CborWriter(256).mapHeader(1).text("values").arrayHeader(3).bytes(digest);
+      for (List<String> names : List.of(encrypted, secrets)) {
+        out.arrayHeader(names.size());
+        names.forEach(out::text);
+      }
+      return out.toBytes();
+    }
+  }
+
+  /** The state of the next unit's document, whose history is cut. */
+  record Summary(String docId, DocumentSummary state) implements HistoryMark {
+    @Override
+    public byte[] encode() {
+      var out = new CborWriter(256).mapHeader(1).text("summary").arrayHeader(2).text(docId);
+      return out.bytes(Bytes.wrap(state.write(new ByteSink()).toBytes())).toBytes();
+    }
+  }
+
+  /**
+   * The rights of the next unit's document.
    *
    * @param owner as in {@link io.defradb.acp.DocumentRights}
    */
@@ -146,6 +179,8 @@ sealed interface HistoryMark {
         case "defradb-history" -> start(in);
         case "collections" -> collections(in);
         case "types" -> new Types(in.bytes());
+        case "values" -> values(in);
+        case "summary" -> summary(in);
         case "rights" -> rights(in);
         case "unit" -> unit(in);
         case "end" -> end(in);
@@ -172,13 +207,27 @@ sealed interface HistoryMark {
       String id = in.text();
       String name = in.text();
       boolean hasPolicy = in.bool();
-      List<String> fields = new ArrayList<>();
-      for (int names = in.arrayHeader(); names > 0; names--) {
-        fields.add(in.text());
-      }
-      entries.add(new Collections.Entry(id, name, hasPolicy, fields));
+      entries.add(new Collections.Entry(id, name, hasPolicy, texts(in)));
     }
     return new Collections(entries);
+  }
+
+  private static List<String> texts(CborReader in) {
+    List<String> texts = new ArrayList<>();
+    for (int left = in.arrayHeader(); left > 0; left--) {
+      texts.add(in.text());
+    }
+    return texts;
+  }
+
+  private static Values values(CborReader in) {
+    in.arrayHeader();
+    return new Values(in.bytes(), texts(in), texts(in));
+  }
+
+  private static Summary summary(CborReader in) {
+    in.arrayHeader();
+    return new Summary(in.text(), DocumentSummary.read(new ByteSource(in.bytes().unsafeArray())));
   }
 
   private static Rights rights(CborReader in) {

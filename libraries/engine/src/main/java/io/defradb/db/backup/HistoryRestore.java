@@ -8,6 +8,7 @@ import io.defradb.dag.EncryptionBlock;
 import io.defradb.dag.SealedBlocks;
 import io.defradb.db.BlockMerger;
 import io.defradb.db.CommitAccess;
+import io.defradb.db.DocumentSummary;
 import io.defradb.db.MergeOutcome;
 import io.defradb.db.Transaction;
 import io.defradb.db.UnappliedField;
@@ -28,8 +29,10 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,8 +44,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HistoryRestore {
   private static final int UNITS_MAX = 100;
-  private static final long BYTES_MAX = 16L << 20;
-  private static final int COMMITS_MAX = 5_000;
+  private static final long BYTES_MAX = BackupMemory.count(16 << 20, 1);
+  private static final int COMMITS_MAX = BackupMemory.count(5_000, 2_048);
+
+  /** The memory of a block in addition to its bytes. */
+  private static final int BLOCK_OVERHEAD_BYTES = 200;
+
   private static final int COLLECTIONS_MAX = 100_000;
 
   private final Transactions transactions;
@@ -52,14 +59,26 @@ public final class HistoryRestore {
   private final List<Bytes> keys = new ArrayList<>();
   private final Set<Cid> keysExpected = new HashSet<>();
   private final List<HistoryMark.Unit> units = new ArrayList<>();
-  private final Set<Cid> fieldKeysExpected = new HashSet<>();
-  private final Map<DocId, List<EncryptionBlock>> fieldKeys = new HashMap<>();
+  private final Map<DocId, FieldKeyList> fieldKeys = new HashMap<>();
+  private final Map<String, DocumentSummary> summaries = new HashMap<>();
   private final Map<String, HistoryMark.Rights> carried = new HashMap<>();
 
-  /** The documents of this part that were created for the owners that the file names. */
+  /** The documents of this part that it has created. */
   private final Set<DocId> assigned = new HashSet<>();
 
   private long bytes;
+
+  /** The last block, if it has a secret value. Its key can follow it. */
+  private @Nullable Block sealed;
+
+  /** Whether this part has stored pending blocks, so that it ends with the next unit. */
+  private boolean hasPending;
+
+  /** The keys of a document's secret values, with the version of one of their blocks. */
+  private record FieldKeyList(String versionId, List<EncryptionBlock> keys) {}
+
+  /** The next unit to apply, with the commits that remain if it has begun. */
+  private record Position(int unit, List<Cid> left) {}
 
   /** Runs a part of a restore in a transaction. It may repeat the part after a conflict. */
   @FunctionalInterface
@@ -71,8 +90,12 @@ public final class HistoryRestore {
    * The result of {@link #check}.
    *
    * @param collections those that have a unit
+   * @param values {@code null} unless a JSON export carries the file
    */
-  public record Contents(List<HistoryMark.Collections.Entry> collections, long units) {}
+  public record Contents(
+      List<HistoryMark.Collections.Entry> collections,
+      long blocks,
+      HistoryMark.@Nullable Values values) {}
 
   HistoryRestore(Transactions transactions, Principal principal, BackupWarnings warnings) {
     this.warnings = warnings;
@@ -99,6 +122,7 @@ public final class HistoryRestore {
     long blocks = 0;
     long unitsRead = 0;
     HistoryMark last = null;
+    HistoryMark.Values values = null;
     Map<String, HistoryMark.Collections.Entry> described = new HashMap<>();
     Set<String> used = new LinkedHashSet<>();
     for (; section != null; section = car.next()) {
@@ -109,6 +133,8 @@ public final class HistoryRestore {
       if (last instanceof HistoryMark.Collections collections) {
         described.clear();
         collections.entries().forEach(entry -> described.put(entry.id(), entry));
+      } else if (last instanceof HistoryMark.Values found) {
+        values = found;
       } else if (last instanceof HistoryMark.Unit unit) {
         unitsRead++;
         if (used.add(unit.collectionId()) && used.size() > COLLECTIONS_MAX) {
@@ -123,7 +149,7 @@ public final class HistoryRestore {
     if (end.blocks() != blocks - 1 || end.units() != unitsRead) {
       throw CarReader.corrupt("blocks are missing");
     }
-    return new Contents(used.stream().map(id -> entry(described, id)).toList(), unitsRead);
+    return new Contents(used.stream().map(id -> entry(described, id)).toList(), blocks, values);
   }
 
   private static HistoryMark.Collections.Entry entry(
@@ -139,16 +165,18 @@ public final class HistoryRestore {
       HistoryMark mark = HistoryMark.read(section.bytes());
       if (mark instanceof HistoryMark.Unit unit) {
         units.add(unit);
-        if (units.size() >= UNITS_MAX || bytes > BYTES_MAX) {
+        if (units.size() >= UNITS_MAX || bytes > BYTES_MAX / 2 || hasPending) {
           apply();
         }
       } else if (mark instanceof HistoryMark.Rights rights) {
-        if (carried.size() > UNITS_MAX) {
-          throw CarReader.corrupt("it has rights without documents");
-        }
         carried.put(rights.docId(), rights);
+      } else if (mark instanceof HistoryMark.Summary summary) {
+        summaries.put(summary.docId(), summary.state());
       } else if (mark == null) {
         take(section);
+      }
+      if (Math.max(carried.size(), summaries.size()) > UNITS_MAX) {
+        throw CarReader.corrupt("it has rights or summaries without documents");
       }
     }
     apply();
@@ -156,26 +184,34 @@ public final class HistoryRestore {
 
   private void take(CarReader.Section section) {
     byte[] raw = section.bytes().unsafeArray();
-    if (fieldKeysExpected.contains(section.cid())) {
+    bytes += raw.length + BLOCK_OVERHEAD_BYTES;
+    Block last = sealed;
+    sealed = null;
+    if (last != null && section.cid().equals(last.encryption())) {
       EncryptionBlock key = EncryptionBlock.decode(raw);
-      fieldKeys.computeIfAbsent(key.docId(), docId -> new ArrayList<>()).add(key);
+      fieldKeys
+          .computeIfAbsent(
+              key.docId(),
+              any -> new FieldKeyList(last.delta().schemaVersionId(), new ArrayList<>()))
+          .keys
+          .add(key);
       return;
     }
     if (keysExpected.contains(section.cid())) {
       keys.add(section.bytes());
       return;
     }
-    if (BlockCodec.isCommit(raw)) {
-      Block block = BlockCodec.decode(raw);
-      Cid encryption = block.encryption();
-      if (encryption != null) {
-        (SealedBlocks.isSealed(block) ? fieldKeysExpected : keysExpected).add(encryption);
-      }
-    }
     fetched.put(section.cid(), section.bytes());
-    bytes += raw.length;
     if (bytes > BYTES_MAX) {
       keep();
+    }
+    if (BlockCodec.isCommit(raw)) {
+      Block block = BlockCodec.decode(raw);
+      if (SealedBlocks.isSealed(block)) {
+        sealed = block;
+      } else if (block.encryption() != null) {
+        keysExpected.add(block.encryption());
+      }
     }
   }
 
@@ -184,6 +220,10 @@ public final class HistoryRestore {
     transactions.transact(transaction -> {
       BlockMerger merger = transaction.merger();
       keys.forEach(merger::keepKey);
+      fieldKeys.forEach((docId, list) ->
+          collectionOf(transaction, list.versionId)
+              .filter(it -> transaction.markers().erasedAt(it.collectionId(), docId).isEmpty())
+              .ifPresent(it -> merger.keepFieldKeys(it, list.keys)));
       fetched.forEach((cid, block) -> {
         if (!isErased(transaction, block)) {
           merger.keep(cid, block);
@@ -191,9 +231,24 @@ public final class HistoryRestore {
       });
       return true;
     });
+    clearBlocks();
+    hasPending = true;
+  }
+
+  private void clearBlocks() {
     fetched.clear();
     keys.clear();
+    keysExpected.clear();
+    fieldKeys.clear();
     bytes = 0;
+  }
+
+  private static Optional<CollectionVersion> collectionOf(
+      Transaction transaction, String versionId) {
+    return transaction
+        .catalog()
+        .byVersionId(versionId)
+        .flatMap(version -> transaction.catalog().activeById(version.collectionId()));
   }
 
   private static boolean isErased(Transaction transaction, Bytes block) {
@@ -203,98 +258,126 @@ public final class HistoryRestore {
     Delta delta = BlockCodec.decode(block.unsafeArray()).delta();
     DocId docId = CommitAccess.docId(delta);
     return docId != null
-        && transaction
-            .catalog()
-            .byVersionId(delta.schemaVersionId())
+        && collectionOf(transaction, delta.schemaVersionId())
             .flatMap(version -> transaction.markers().erasedAt(version.collectionId(), docId))
             .isPresent();
   }
 
   private void apply() {
-    int applied = 0;
-    while (applied < units.size()) {
-      int from = applied;
-      applied = transactions.transact(transaction -> apply(transaction, from));
+    var next = new Position(0, List.of());
+    while (next.unit < units.size()) {
+      Position from = next;
+      next = transactions.transact(transaction -> apply(transaction, from));
     }
     units.clear();
     carried.clear();
+    summaries.clear();
     assigned.clear();
-    fetched.clear();
-    keys.clear();
-    keysExpected.clear();
-    fieldKeysExpected.clear();
-    fieldKeys.clear();
-    bytes = 0;
+    clearBlocks();
+    hasPending = false;
   }
 
-  /** Applies units and returns the index of the first one that is not complete yet. */
-  private int apply(Transaction transaction, int from) {
+  /** Applies units, up to the first one that does not fit into this transaction. */
+  private Position apply(Transaction transaction, Position from) {
     BlockMerger merger = transaction.merger();
     keys.forEach(merger::keepKey);
-    for (int i = from; i < units.size(); i++) {
+    for (int i = from.unit; i < units.size(); i++) {
       HistoryMark.Unit unit = units.get(i);
       CollectionVersion collection = collection(transaction, unit.collectionId());
       try {
-        if (!apply(transaction, merger, collection, unit)) {
-          return i;
+        List<Cid> left =
+            apply(transaction, merger, collection, unit, i == from.unit ? from.left : List.of());
+        if (!left.isEmpty()) {
+          return new Position(i, left);
         }
       } catch (DefraException failure) {
         DefraException named = failure.with("Collection", collection.name());
         throw unit.docId() == null ? named : named.with("DocID", unit.docId());
       }
     }
-    return units.size();
+    return new Position(units.size(), List.of());
   }
 
-  /** Applies as much of a unit as fits into one part. Returns whether it is complete. */
-  private boolean apply(
+  /**
+   * Applies one stage of a unit, and returns the commits that remain to be merged.
+   *
+   * @param stages the result of the previous call; empty at first
+   */
+  private List<Cid> apply(
       Transaction transaction,
       BlockMerger merger,
       CollectionVersion collection,
-      HistoryMark.Unit unit) {
+      HistoryMark.Unit unit,
+      List<Cid> stages) {
     DocId docId = docId(unit.docId());
-    if (docId != null && transaction.markers().erasedAt(unit.collectionId(), docId).isPresent()) {
-      warnings.add(Kind.ERASED, collection.name());
-      return true;
+    if (docId != null && warnings.noteForgotten(transaction, collection, docId)) {
+      return List.of();
     }
-    HistoryMark.Rights former = formerRights(transaction, collection, unit);
-    if (former != null && docId != null) {
-      if (transaction.commits().tip(collection, docId).isEmpty()) {
-        assigned.add(docId);
-      } else if (unit.heads().stream()
-          .allMatch(head -> transaction.commits().entry(head).isPresent())) {
-        return true; // a repeated import, whose caller need not have rights to the document
-      }
+    FieldKeyList secrets = fieldKeys.get(docId);
+    if (secrets != null) {
+      merger.keepFieldKeys(collection, secrets.keys);
     }
-    var rights =
-        new ImportAdmission(
-            transaction, principal, collection, docId, assigned.contains(docId) ? former : null);
-    if (docId != null && fieldKeys.containsKey(docId)) {
-      merger.keepFieldKeys(collection, fieldKeys.get(docId));
+    if (docId != null && transaction.commits().tip(collection, docId).isEmpty()) {
+      assigned.add(docId);
+    } else if (docId != null && stages.isEmpty() && isStored(merger, unit, docId)) {
+      return List.of(); // a repeated import, whose caller need not have rights to the document
     }
-    boolean isWhole = true;
-    for (int i = 0; isWhole && i < unit.heads().size(); i++) {
-      MergeOutcome.Applied applied =
-          applied(merger.merge(collection, unit.heads().get(i), fetched, COMMITS_MAX, rights));
-      if (!applied.violations().isEmpty()) {
-        warnings.add(Kind.NOT_UNIQUE, collection.name());
-      }
-      isWhole = applied.isComplete();
+    HistoryMark.Rights former =
+        assigned.contains(docId) ? formerRights(transaction, collection, unit) : null;
+    var rights = new ImportAdmission(transaction, principal, collection, docId, former);
+    List<Cid> left = merge(merger, collection, unit, stages, rights);
+    if (rights.registerNew() && carried.containsKey(unit.docId())) {
+      warnings.add(Kind.NEW_OWNER, collection.name());
     }
-    if (rights.registerNew()) {
-      warnings.noteCreated(collection, principal);
-    }
-    if (docId != null) {
+    if (docId != null && left.isEmpty()) {
       for (UnappliedField unapplied : merger.unappliedFields(collection, docId)) {
         warnings.add(Kind.UNAPPLIED, collection.name() + "." + unapplied.field());
       }
-    }
-    if (docId != null && !fieldKeysExpected.isEmpty()) {
       FieldKeys.of(transaction, collection)
           .missing(docId, COMMITS_MAX)
           .forEach(key -> warnings.add(Kind.SEALED, collection.name() + "." + key.field()));
     }
-    return isWhole;
+    return left;
+  }
+
+  private static boolean isStored(BlockMerger merger, HistoryMark.Unit unit, DocId docId) {
+    merger.select(unit.collectionId(), docId);
+    return unit.heads().stream().allMatch(merger::isApplied);
+  }
+
+  /** Merges a unit's summary or its next stage, and returns the stages that remain. */
+  private List<Cid> merge(
+      BlockMerger merger,
+      CollectionVersion collection,
+      HistoryMark.Unit unit,
+      List<Cid> stages,
+      ImportAdmission rights) {
+    DocId docId = docId(unit.docId());
+    DocumentSummary summary = summaries.get(unit.docId());
+    if (docId != null && summary != null) {
+      Runnable onInexact = () -> warnings.add(Kind.INEXACT, collection.name());
+      return left(
+          collection, merger.mergeSummary(collection, docId, summary, fetched, rights, onInexact));
+    }
+    List<Cid> tips = stages.isEmpty() ? unit.heads() : stages;
+    if (tips.isEmpty()) {
+      return tips;
+    }
+    MergeOutcome outcome = merger.merge(collection, tips.get(0), fetched, COMMITS_MAX, rights);
+    return Stream.concat(left(collection, outcome).stream(), tips.stream().skip(1)).toList();
+  }
+
+  private List<Cid> left(CollectionVersion collection, MergeOutcome outcome) {
+    if (!(outcome instanceof MergeOutcome.Applied applied)) {
+      throw CarReader.corrupt(
+          outcome instanceof MergeOutcome.MissingKeys
+              ? "a key is missing"
+              : "a commit's blocks are missing");
+    }
+    if (!applied.violations().isEmpty()) {
+      warnings.add(Kind.NOT_UNIQUE, collection.name());
+    }
+    return applied.left();
   }
 
   /** Returns the rights that a unit's document gets if it is new; {@code null} = the caller's. */
@@ -308,16 +391,6 @@ public final class HistoryRestore {
 
   private static @Nullable DocId docId(@Nullable String text) {
     return text == null ? null : DocIds.parse(text);
-  }
-
-  private static MergeOutcome.Applied applied(MergeOutcome outcome) {
-    if (outcome instanceof MergeOutcome.Applied done) {
-      return done;
-    }
-    throw CarReader.corrupt(
-        outcome instanceof MergeOutcome.MissingKeys
-            ? "a key is missing"
-            : "a commit's blocks are missing");
   }
 
   private static CollectionVersion collection(Transaction transaction, String collectionId) {

@@ -27,6 +27,7 @@ final class ImportAdmission implements CommitAdmission {
   private final @Nullable DocId docId;
   private final HistoryMark.@Nullable Rights former;
   private final boolean isNew;
+  private final boolean isAdministrator;
 
   /**
    * Creates the check of one unit.
@@ -44,6 +45,7 @@ final class ImportAdmission implements CommitAdmission {
       HistoryMark.@Nullable Rights former) {
     this.transaction = transaction;
     this.principal = former == null ? principal : new Principal(former.owner());
+    this.isAdministrator = former != null && CarriedRights.isAdministrator(transaction, principal);
     this.former = former;
     this.collection = collection;
     this.docId = docId;
@@ -58,8 +60,8 @@ final class ImportAdmission implements CommitAdmission {
   }
 
   private boolean isAllowed() {
-    return docId != null
-        && (isNew
+    return docId == null
+        || (isNew
             ? former != null || !principal.isAnonymous()
             : transaction.access().isAllowed(principal, Permission.UPDATE, collection, docId));
   }
@@ -87,14 +89,15 @@ final class ImportAdmission implements CommitAdmission {
 
   /**
    * Throws INVALID_ARGUMENT for a commit of another document. Throws FORBIDDEN for a deletion
-   * without permission, and for a commit in a collection's chain that belongs to a protected
-   * collection.
+   * without permission, and for a commit of a protected document in a collection's chain.
    *
    * @param owner the commit's collection
    */
   private void require(CollectionVersion owner, Block commit) {
     if (docId == null) {
-      if (owner.policy() != null && !principal.isTrusted()) {
+      if (owner.policy() != null
+          && !principal.isTrusted()
+          && !(commit.delta() instanceof Delta.Collection)) {
         throw forbidden();
       }
       return;
@@ -104,7 +107,7 @@ final class ImportAdmission implements CommitAdmission {
         || !owner.collectionId().equals(collection.collectionId())) {
       throw CarReader.corrupt("a commit of another document");
     }
-    if (!isNew && !collection.fieldPolicies().isEmpty()) {
+    if (!isNew && former == null && !collection.fieldPolicies().isEmpty()) {
       for (DagLink link : commit.links()) {
         transaction.fields(principal).requireUpdate(collection, docId, link.name());
       }
@@ -117,7 +120,8 @@ final class ImportAdmission implements CommitAdmission {
 
   /**
    * Registers the owner of a new document. Call it in the transaction that stores its first part,
-   * because everyone can access a document without an owner.
+   * because everyone can access a document without an owner. An administrator restores public
+   * documents also on a node that allows no new ones.
    *
    * @return whether the document is new, and belongs to the caller
    */
@@ -128,7 +132,9 @@ final class ImportAdmission implements CommitAdmission {
     if (!isHere(docId)) {
       throw CarReader.corrupt("a document without commits");
     }
-    transaction.access().registerCreated(principal, collection, docId);
+    if (!(isAdministrator && principal.isAnonymous())) {
+      transaction.access().registerCreated(principal, collection, docId);
+    }
     if (former != null && !principal.isAnonymous()) {
       former
           .relationships()
@@ -145,6 +151,9 @@ final class ImportAdmission implements CommitAdmission {
             "Collection",
             collection.name())
         : new DefraException(
-            ErrorCode.FORBIDDEN, "not authorized to restore a document", "DocID", docId);
+            ErrorCode.FORBIDDEN,
+            "not authorized to restore a document: give the identity of its owner",
+            "DocID",
+            docId);
   }
 }

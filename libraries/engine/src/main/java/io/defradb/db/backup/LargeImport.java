@@ -28,6 +28,7 @@ public final class LargeImport implements AutoCloseable {
   private final Database database;
   private final Principal principal;
   private final JsonWording wording;
+  private final boolean isPartial;
   private final Transaction together;
   private Pass pass = Pass.TOGETHER;
   private BatchedImport batches;
@@ -37,18 +38,26 @@ public final class LargeImport implements AutoCloseable {
    * Opens an import and checks the syntax and the collections of the whole file.
    *
    * @param wording words the errors of the file's JSON
+   * @param isPartial whether the import may leave documents out
    * @throws DefraException INVALID_JSON, COLLECTION_NOT_FOUND
    */
-  public LargeImport(BackupSource file, Database database, Principal principal, JsonWording wording)
+  public LargeImport(
+      BackupSource file,
+      Database database,
+      Principal principal,
+      JsonWording wording,
+      boolean isPartial)
       throws IOException {
     this.file = file;
     this.database = database;
     this.principal = principal;
     this.wording = wording;
+    this.isPartial = isPartial;
     this.together = database.begin(false);
     try {
       this.batches =
-          new BatchedImport(file, RestoreTransactions.together(together), principal, wording);
+          new BatchedImport(
+              file, RestoreTransactions.together(together), principal, wording, isPartial);
     } catch (IOException | RuntimeException | Error e) {
       together.close();
       throw e;
@@ -106,7 +115,7 @@ public final class LargeImport implements AutoCloseable {
         next == Pass.TRIAL
             ? RestoreTransactions.discarded(database)
             : RestoreTransactions.separate(database);
-    batches = new BatchedImport(file, transactions, principal, wording);
+    batches = new BatchedImport(file, transactions, principal, wording, isPartial);
     pass = next;
     return true;
   }

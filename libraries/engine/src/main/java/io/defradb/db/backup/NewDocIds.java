@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NewDocIds implements AutoCloseable {
   private static final int TREE_MAX = 256;
-  private static final int REMEMBERED_MAX = 50_000;
+  private static final int REMEMBERED_MAX = BackupMemory.count(50_000, 256);
 
   /** The size of a reference tree with more than {@value #TREE_MAX} documents. */
   private static final int LARGE = Integer.MAX_VALUE;

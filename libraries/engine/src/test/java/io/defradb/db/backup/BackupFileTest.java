@@ -52,7 +52,7 @@ class BackupFileTest {
   void givenAKilledExport_whenItIsRepeated_thenItsFileIsDeleted() throws IOException {
     killExport();
 
-    export(out -> new BackupWarnings());
+    export(out -> new BackupWarnings(false));
 
     assertThat(backups.toFile().list()).containsExactly("all.json");
   }
@@ -62,8 +62,8 @@ class BackupFileTest {
     export(out -> {
       out.write(new byte[100_000]);
       new UnfinishedExports(own).deleteAbandoned();
-      export(another -> new BackupWarnings());
-      return new BackupWarnings();
+      export(another -> new BackupWarnings(false));
+      return new BackupWarnings(false);
     });
 
     assertThat(backups.resolve("all.json")).hasSize(100_000);

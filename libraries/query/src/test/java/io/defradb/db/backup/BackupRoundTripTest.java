@@ -46,7 +46,7 @@ class BackupRoundTripTest {
       @Override
       void read(Replica to, BackupSource file) throws IOException {
         try (Transaction transaction = to.database().begin(false)) {
-          BackupImport.read(transaction, Principal.ANONYMOUS, file, new GoJsonWording());
+          BackupImport.read(transaction, Principal.ANONYMOUS, file, new GoJsonWording(), false);
           transaction.commit();
         }
       }
@@ -84,7 +84,7 @@ class BackupRoundTripTest {
           }
         };
     try (var batches =
-        new BatchedImport(file, transactions, Principal.ANONYMOUS, new GoJsonWording())) {
+        new BatchedImport(file, transactions, Principal.ANONYMOUS, new GoJsonWording(), false)) {
       while (batches.step()) {
         // Each step stores a batch.
       }
@@ -109,8 +109,8 @@ class BackupRoundTripTest {
   private static BackupSource export(Replica from) throws IOException {
     var file = new ByteArrayOutputStream();
     try (Transaction transaction = from.database().begin(true)) {
-      var export = new BackupExport(transaction, Principal.ANONYMOUS, false);
-      export.write(export.collections(List.of()), file);
+      var options = new ExportOptions(ExportOptions.Content.VALUES, false, false);
+      new BackupExport(transaction, Principal.ANONYMOUS, List.of(), options).write(null, file);
     }
     return () -> new ByteArrayInputStream(file.toByteArray());
   }

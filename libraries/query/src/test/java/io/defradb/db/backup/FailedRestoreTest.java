@@ -85,7 +85,7 @@ class FailedRestoreTest {
   private static void importAll(Replica target, BackupSource file, Runnable afterFirstBatch)
       throws IOException {
     try (var batches =
-        new LargeImport(file, target.database(), Principal.ANONYMOUS, JsonWording.PLAIN)) {
+        new LargeImport(file, target.database(), Principal.ANONYMOUS, JsonWording.PLAIN, false)) {
       batches.step();
       afterFirstBatch.run();
       while (batches.step()) {
@@ -109,15 +109,15 @@ class FailedRestoreTest {
   private static byte[] history(Replica source) throws IOException {
     var file = new ByteArrayOutputStream();
     try (Transaction transaction = source.database().begin(true)) {
-      new HistoryExport(transaction, Principal.ANONYMOUS)
-          .write(transaction.catalog().active(), file);
+      var options = new ExportOptions(ExportOptions.Content.COMMITS, false, false);
+      new BackupExport(transaction, Principal.ANONYMOUS, List.of(), options).write(null, file);
     }
     return file.toByteArray();
   }
 
   private static List<String> restore(Replica target, byte[] file) throws IOException {
-    return HistoryImport.read(
-            () -> new ByteArrayInputStream(file), target.database(), Principal.ANONYMOUS)
+    return new HistoryImport(() -> new ByteArrayInputStream(file))
+        .read(target.database(), Principal.ANONYMOUS, false)
         .messages();
   }
 
@@ -175,8 +175,8 @@ class FailedRestoreTest {
                 : new SequenceInputStream(
                     new ByteArrayInputStream(file, 0, file.length - 100), failing);
 
-    assertThatThrownBy(
-            () -> HistoryImport.read(failsAfterCheck, target.database(), Principal.ANONYMOUS))
+    assertThatThrownBy(() ->
+            new HistoryImport(failsAfterCheck).read(target.database(), Principal.ANONYMOUS, false))
         .isInstanceOf(IOException.class);
     assertThat(target.heads()).isEmpty();
 

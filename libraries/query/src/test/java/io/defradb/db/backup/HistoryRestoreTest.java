@@ -62,7 +62,8 @@ class HistoryRestoreTest {
   private byte[] exported() throws IOException {
     var file = new ByteArrayOutputStream();
     try (Transaction transaction = from.database().begin(true)) {
-      new HistoryExport(transaction, OWNER).write(List.of(notes(transaction)), file);
+      var options = new ExportOptions(ExportOptions.Content.COMMITS, false, false);
+      new BackupExport(transaction, OWNER, List.of(), options).write(null, file);
     }
     return file.toByteArray();
   }
@@ -107,7 +108,7 @@ class HistoryRestoreTest {
           }
         };
 
-    new HistoryRestore(transactions, OWNER, new BackupWarnings())
+    new HistoryRestore(transactions, OWNER, new BackupWarnings(false))
         .read(new ByteArrayInputStream(exported()));
 
     assertThat(looks).isGreaterThan(1);

@@ -90,7 +90,7 @@ class RestoreRightsTest {
     }
     byte[] mark = unit.encode();
     car.block(BlockCodec.cid(mark), mark);
-    new HistoryRestore(new Transactions(), principal, new BackupWarnings())
+    new HistoryRestore(new Transactions(), principal, new BackupWarnings(false))
         .read(new ByteArrayInputStream(file.toByteArray()));
   }
 
