@@ -106,9 +106,22 @@ final class BackupFields implements FieldKinds {
    * the former DocID, so that repeated exports and imports have the same result.
    */
   DocId deriveTwin(Map<String, Value> values, @Nullable DocId formerId) {
+    return DocIds.derive(twin(values, formerId), this, collection.collectionId());
+  }
+
+  /** Returns the values from which {@link #deriveTwin} derives a DocID. */
+  Map<String, Value> twin(Map<String, Value> values, @Nullable DocId formerId) {
     Map<String, Value> distinct = new HashMap<>(collection.withoutSecrets(values));
     distinct.put("_docID", new Value.Text(formerId == null ? "" : formerId.text()));
-    return DocIds.derive(distinct, this, collection.collectionId());
+    return distinct;
+  }
+
+  /** Returns whether a file gives this DocID to these values, also a file of the Go node. */
+  boolean isIdOf(Map<String, Value> values, DocId docId) {
+    return docId.equals(derive(values))
+        || docId.equals(
+            DocIds.deriveFormer(
+                collection.withoutSecrets(values), this, collection.collectionId()));
   }
 
   /**

@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,8 +50,12 @@ final class DocumentImport {
   private final ChangedDocuments changed;
   private final Map<String, BackupFields> fieldsByCollection = new HashMap<>();
 
-  /** The values for creating a document, so that it gets {@code docId}. */
-  private record Beginning(Map<String, Value> values, DocId docId, boolean isTwin) {}
+  /**
+   * The values for creating a document, so that it gets {@code docId}.
+   *
+   * @param hasOwnId whether the DocID differs from that which a create derives
+   */
+  private record Beginning(Map<String, Value> values, DocId docId, boolean hasOwnId) {}
 
   /**
    * Begins an import within a transaction.
@@ -103,7 +108,7 @@ final class DocumentImport {
     if (fields.collection().identity().hasKey()) {
       return createByKey(document, fields, values);
     }
-    if (isHereAsExported(document, fields)) {
+    if (isHereAsExported(document, fields, values)) {
       note(document, Objects.requireNonNull(document.formerId()));
       return false;
     }
@@ -111,7 +116,7 @@ final class DocumentImport {
     DocId docId = beginning.docId;
     boolean isNew = true;
     try {
-      if (beginning.isTwin
+      if (beginning.hasOwnId
           || !values.keySet().containsAll(fields.collection().identity().generated())) {
         writer.createWithId(
             fields.collection(), docId, beginning.values, DocumentWriter.EncryptionChoice.NONE);
@@ -130,6 +135,8 @@ final class DocumentImport {
       }
     } catch (DefraException refused) {
       isNew = false;
+      // The stored document can have the DocID that the Go node derives.
+      docId = new DocId(refused.context().getOrDefault("DocID", docId.text()).toString());
       if (refused.code() != ErrorCode.DOCUMENT_EXISTS
           || (document.name() == null && imported.findCreated(docId) != null)) {
         throw notSaved(document, refused);
@@ -208,8 +215,8 @@ final class DocumentImport {
    * come from an earlier run. This is ruled out if the stored values are those of this document, or
    * if the other document is also stored under its former DocID.
    */
-  private boolean isHereAsExported(BackupDocument document, BackupFields fields)
-      throws IOException {
+  private boolean isHereAsExported(
+      BackupDocument document, BackupFields fields, Map<String, Value> values) throws IOException {
     DocId formerId = document.formerId();
     if (formerId == null) {
       return false;
@@ -217,9 +224,10 @@ final class DocumentImport {
     if (formerId.equals(document.newId())) {
       return isStored(fields, formerId)
           && changed.formerId(formerId) == null
-          && imported.find(formerId) == null;
+          && imported.find(formerId) == null
+          && !isTakenByOtherList(fields, formerId, values);
     }
-    if (document.newId() != null && document.newId().equals(valueId(fields, formerId))) {
+    if (hasValuesOf(fields, formerId, document.newId())) {
       return true;
     }
     DocId at = formerId;
@@ -247,17 +255,32 @@ final class DocumentImport {
    */
   private boolean isOfAnother(BackupDocument document, BackupFields fields, DocId docId)
       throws IOException {
-    DocId newId = document.isOf(docId) ? null : changed.newId(docId);
-    return newId != null && newId.equals(valueId(fields, docId));
+    return !document.isOf(docId) && hasValuesOf(fields, docId, changed.newId(docId));
   }
 
-  /** Returns the DocID derived from a stored document's values, or null if it does not exist. */
-  private @Nullable DocId valueId(BackupFields fields, DocId docId) {
+  /** Returns whether the values of the stored document {@code docId} result in {@code newId}. */
+  private boolean hasValuesOf(BackupFields fields, DocId docId, @Nullable DocId newId) {
+    return newId != null
+        && storedValues(fields, docId).filter(values -> fields.isIdOf(values, newId)).isPresent();
+  }
+
+  /**
+   * Returns whether a document that was never changed has this DocID for other values. The Go node
+   * gives one DocID to documents whose lists differ only in their elements.
+   */
+  private boolean isTakenByOtherList(BackupFields fields, DocId docId, Map<String, Value> values) {
+    return transaction.commits().tip(fields.collection(), docId).orElseThrow().height() == 1
+        && fields.isIdOf(values, docId)
+        && storedValues(fields, docId)
+            .filter(stored -> !fields.derive(stored).equals(fields.derive(values)))
+            .isPresent();
+  }
+
+  private Optional<Map<String, Value>> storedValues(BackupFields fields, DocId docId) {
     return transaction
         .documents(principal)
         .get(fields.collection(), docId, false)
-        .map(stored -> fields.derive(fields.values(stored)))
-        .orElse(null);
+        .map(fields::values);
   }
 
   /**
@@ -272,12 +295,7 @@ final class DocumentImport {
       return;
     }
     DocId docId = docIdHere(document, fields, values);
-    Map<String, Value> stored =
-        transaction
-            .documents(principal)
-            .get(fields.collection(), docId, false)
-            .<Map<String, Value>>map(fields::values)
-            .orElse(Map.of());
+    Map<String, Value> stored = storedValues(fields, docId).orElse(Map.of());
     moved
         .keySet()
         .removeIf(reference -> !Objects.equals(values.get(reference), stored.get(reference)));
@@ -338,7 +356,15 @@ final class DocumentImport {
     if (other != null && !document.isOf(other.formerId()) || isOfAnother(document, fields, docId)) {
       return new Beginning(first, fields.deriveTwin(first, document.formerId()), true);
     }
-    return new Beginning(first, docId, foretold != null && foretold.isTwin);
+    DocId formerId = document.formerId();
+    if (foretold != null
+        && formerId != null
+        && formerId.equals(document.newId())
+        && !formerId.equals(docId)
+        && !isStored(fields, formerId)) {
+      return new Beginning(first, formerId, true); // peers know it by the Go node's DocID
+    }
+    return new Beginning(first, docId, foretold != null && foretold.hasOwnId);
   }
 
   private BackupFields fields(BackupDocument document) {
@@ -424,11 +450,11 @@ final class DocumentImport {
           first.remove(references.get(i));
         }
       }
-      if (fields.derive(first).equals(newId)) {
-        return new Beginning(first, newId, false);
+      if (fields.isIdOf(first, newId)) {
+        return new Beginning(first, fields.derive(first), false);
       }
-      if (fields.deriveTwin(first, document.formerId()).equals(newId)) {
-        return new Beginning(first, newId, true);
+      if (fields.isIdOf(fields.twin(first, document.formerId()), newId)) {
+        return new Beginning(first, fields.deriveTwin(first, document.formerId()), true);
       }
     }
     return null;

@@ -10,6 +10,8 @@ import io.defradb.db.Transaction;
 import io.defradb.db.merge.Replica;
 import io.defradb.db.write.WriteRandom;
 import io.defradb.document.DocId;
+import io.defradb.document.DocIds;
+import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -488,6 +490,31 @@ class BackupRoundTripTest {
     way.read(to, export(from));
 
     assertThat(documents(to).get(0)).contains("state", "new");
+  }
+
+  /** The Go node derives a DocID from only the length of a list that can contain null. */
+  @ParameterizedTest
+  @EnumSource
+  void givenListsWithOneDocIdOfTheGoNode_whenImportedTwice_thenTheFirstKeepsItAndBothAreThere(
+      Way way) throws IOException {
+    Replica to = replica("type Order { items: [String] }");
+    DocId former =
+        DocIds.deriveFormer(
+            Map.of("items", new Value.Items(List.of(new Value.Text("x")))),
+            name -> FieldKind.NILLABLE_STRING_ARRAY,
+            to.collectionId("Order"));
+
+    for (String item : List.of("soup", "steak", "soup", "steak")) {
+      String text = "{'Order':[{'_docID':'%1$s','_docIDNew':'%1$s','items':['%2$s']}]}";
+      way.read(to, file(text.formatted(former.text(), item).replace('\'', '"')));
+    }
+
+    assertThat(to.state().get("Order"))
+        .hasSize(2)
+        .filteredOn(order -> order.path("_docID").asText().equals(former.text()))
+        .singleElement()
+        .asString()
+        .contains("soup");
   }
 
   /** Exports write them with and without exponents. */
