@@ -144,7 +144,7 @@ class FieldNonInterferenceTest {
       }
       assertThat(staff.restore(OWNER, branch.export(OWNER, true)).statusCode()).isEqualTo(200);
     }
-    for (String view : List.of("Computed @materialized(if: false)", "Stored")) {
+    for (String view : List.of("Computed @materialized(if: false)", "Stored @materialized")) {
       staff.ok(
           "POST",
           "/view",

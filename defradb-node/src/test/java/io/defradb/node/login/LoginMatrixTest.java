@@ -66,7 +66,7 @@ class LoginMatrixTest {
     String personId = create(owner, "Person", "name:'Ann'");
     payId = create(owner, "Pay", "text:'hidden',person:'" + personId + "'");
     payCid = Caller.JSON.readTree(owner.graphql("{Pay{_version{cid}}}")).findValue("cid").asText();
-    for (String view : List.of("Computed @materialized(if: false)", "Stored")) {
+    for (String view : List.of("Computed @materialized(if: false)", "Stored @materialized")) {
       owner.ok("POST", "/view", "{'Query':'Pay{text}','SDL':'type " + view + " {text: String}'}");
     }
     owner.ok("POST", "/view/refresh", "");

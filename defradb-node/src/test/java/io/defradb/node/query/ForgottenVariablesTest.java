@@ -129,10 +129,10 @@ class ForgottenVariablesTest {
   }
 
   @Test
-  void givenAVariableWithoutAValueBehindNoAlias_whenDocumentsAreChanged_thenItIsOfTheAnswer()
+  void givenAnOptionalFilterBehindNoAlias_whenDocumentsAreChanged_thenItIsOfTheAnswer()
       throws Exception {
     String request =
-        "mutation($v: Int) {delete_T(filter: {n: {_eq: 1}}) {n k: _count(l: {filter: {_lt: $v}})}}";
+        "mutation($v: IntFilterArg) {delete_T(filter: {n: {_eq: 1}}) {n k: _count(l: {filter: $v})}}";
     assertThat(send(request, "{}")).isEqualTo("{\"data\":{\"delete_T\":[{\"k\":0,\"n\":1}]}}");
   }
 

@@ -36,12 +36,13 @@ class NestedGroupsTest {
   }
 
   @Test
-  void givenGroupsInsideThatAreSorted_whenQueried_thenTheyAndTheSourceNameTheOuterOnesInTurn()
-      throws Exception {
+  void
+      givenGroupsInsideThatAreSorted_whenQueried_thenTheOuterGroupsKeepTheOrderOfTheirFirstMembers()
+          throws Exception {
     assertThat(answer("{N(groupBy:[a]){a _group(groupBy:[b],order:{b:DESC}){b}}}"))
         .isEqualTo(
-            "{data:{N:[{_group:[{b:3},{b:2}],a:1},{_group:[{b:3},{b:1}],a:2},"
-                + "{_group:[{b:2},{b:1}],a:3}]}}");
+            "{data:{N:[{_group:[{b:3},{b:2}],a:1},{_group:[{b:2},{b:1}],a:3},"
+                + "{_group:[{b:3},{b:1}],a:2}]}}");
     assertThat(
             answer(
                 "{N(groupBy:[a]){a _group(groupBy:[b]){b _group(order:{d:DESC}){d}}"

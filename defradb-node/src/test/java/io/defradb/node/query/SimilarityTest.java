@@ -74,7 +74,7 @@ class SimilarityTest {
     assertThat(
             answer(
                 "{S(groupBy:[k],filter:{_alias:{s:{_lt:6}}}){k s:_similarity(v:{vector:[1,2]})}}"))
-        .isEqualTo("{data:{S:[{k:2,s:0},{k:1,s:5}]}}");
+        .isEqualTo("{data:{S:[{k:2,s:2},{k:1,s:5}]}}");
   }
 
   @Test

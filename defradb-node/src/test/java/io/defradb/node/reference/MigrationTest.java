@@ -268,7 +268,7 @@ class MigrationTest {
       there.send(
           "POST",
           "/view",
-          "{\"Query\":\"%s\",\"SDL\":\"type C%d {tags: JSON}\"}".formatted(query, i));
+          "{\"Query\":\"%s\",\"SDL\":\"type C%d @materialized {tags: JSON}\"}".formatted(query, i));
       query = "C" + i + " {tags}";
     }
 
@@ -288,7 +288,7 @@ class MigrationTest {
     there.send("POST", "/collections/Note", "{\"text\":\"x\"}");
     String module = LensModules.write(root, "lens", LensModules.merging());
     String view =
-        "{\"Query\":\"Note{text}\",\"SDL\":\"type %s {text:"
+        "{\"Query\":\"Note{text}\",\"SDL\":\"type %s @materialized {text:"
             + " String}\",\"Transform\":{\"Lenses\":[%s]}}";
     String lens = "{\"Path\":\"" + module + "\",\"Arguments\":{\"text\":\"by lens\"}}";
     there.send("POST", "/view", view.formatted("Changed", lens));

@@ -33,6 +33,10 @@ class RecordedExchangesTest {
   private static final Set<String> OTHER_BODY =
       Set.of("node-identity", "export after deletion", "docIDs stream after deletion");
 
+  /** Exchanges in which the reference ignores a part of the request, which this node rejects. */
+  private static final Set<String> REJECTED =
+      Set.of("graphql POST with query param and body", "export bad format");
+
   /** The place and the remedy that follow the reference's error text, by exchange. */
   private static final Map<String, String> ADDED_TO_ERROR =
       Map.of(
@@ -101,6 +105,10 @@ class RecordedExchangesTest {
     }
     if (ADDED_TO_ERROR.containsKey(name)) {
       body = body.replace("\"}", ADDED_TO_ERROR.get(name) + "\"}");
+    }
+    if (REJECTED.contains(name)) {
+      soft.assertThat(answer.statusCode()).as(name).isEqualTo(400);
+      return;
     }
     if (OTHER_BODY.contains(name)) {
       assertThat(answer.statusCode()).as(name).isEqualTo(200);

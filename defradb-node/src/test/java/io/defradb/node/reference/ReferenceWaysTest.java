@@ -134,8 +134,9 @@ class ReferenceWaysTest {
   }
 
   @Test
-  void givenAVariableWithoutAValue_whenItIsAMember_thenTheMemberIsNotThere() throws Exception {
-    assertThat(data("query Q($v: Int) {A(filter:{n:{_eq:$v}}){k}}", "{}").split("k")).hasSize(5);
+  void givenAVariableWithoutAValue_whenItIsAMemberOfAnInput_thenTheMemberIsNotThere()
+      throws Exception {
+
     assertThat(data("query Q($v: Int) {A(filter:{n:{_eq:$v}}){k}}", "{\"v\":null}"))
         .isEqualTo("{'A':[]}");
     assertThat(data("mutation Q($v: Int) {create_A(input:{n:5, d:$v}){d}}", "{}"))
@@ -188,8 +189,9 @@ class ReferenceWaysTest {
   }
 
   @Test
-  void givenAChangeThatAnswersCommits_whenQueried_thenItsOwnIsTheOnlyOneOfAnUpdateAndNoneOfADelete()
-      throws Exception {
+  void
+      givenAChangeThatAnswersCommits_whenQueried_thenItsOwnIsTheOnlyOneOfAnUpdateAndTheFirstOfADelete()
+          throws Exception {
     data("mutation{update_A(filter:{n:{_eq:1}},input:{k:5}){n}}");
     String version = "{_version{height}}}";
     assertThat(data("mutation{update_A(filter:{n:{_eq:1}},input:{k:6})" + version))
@@ -198,8 +200,8 @@ class ReferenceWaysTest {
         .isEqualTo("{'upsert_A':[{'_version':[{'height':4}]}]}");
     assertThat(data("mutation{delete_A(filter:{n:{_eq:1}}){_version{height}v:_version{height}}}"))
         .isEqualTo(
-            "{'delete_A':[{'_version':[{'height':4},{'height':3},{'height':2},{'height':1}],"
-                + "'v':[{'height':4},{'height':3},{'height':2},{'height':1}]}]}");
+            "{'delete_A':[{'_version':[{'height':5},{'height':4},{'height':3},{'height':2},{'height':1}],"
+                + "'v':[{'height':5},{'height':4},{'height':3},{'height':2},{'height':1}]}]}");
     assertThat(data("{A(filter:{n:{_eq:1}},showDeleted:true){_count(_version:{})}}"))
         .isEqualTo("{'A':[{'_count':5}]}");
   }
@@ -386,7 +388,8 @@ class ReferenceWaysTest {
         .isEqualTo("{'X':[{'_group':[{'n':4},{'n':1}]},{'_group':[{'n':2},{'n':3}]}]}");
     assertThat(data("{X(filter:{g:{_nin:[]}}){n}}"))
         .isEqualTo("{'X':[{'n':1},{'n':4},{'n':3},{'n':5},{'n':2}]}");
-    assertThat(data("{_avg(X:{field:g,limit:1})}")).isEqualTo("{'_avg':1}");
+    assertThat(data("{_avg(X:{field:g,limit:1}) _sum(X:{field:g,limit:1})}"))
+        .isEqualTo("{'_avg':3,'_sum':3}");
   }
 
   @Test

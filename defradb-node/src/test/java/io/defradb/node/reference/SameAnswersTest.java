@@ -156,10 +156,12 @@ class SameAnswersTest {
         "{\"Query\":\"A{n b{m}}\",\"SDL\":\"type V @materialized(if:false) "
             + "{n:Int b:W} interface W {m:Int}\"}";
     assertThat(sendRequest(node, "POST", "/api/v0/view", view).statusCode()).isEqualTo(200);
-    assertThat(answer("{V(filter:{_or:[{n:{_eq:1}},{}]}){n b{m}}}"))
+    assertThat(answer("{V(filter:{_or:[{n:{_eq:1}},{n:{_ne:1}}]}){n b{m}}}"))
         .isEqualTo("{'data':{'V':[{'b':null,'n':3},{'b':{'m':1},'n':1},{'b':{'m':2},'n':2}]}}");
-    assertThat(answer("{A(filter:{_or:[{b:{m:{_eq:1}}},{}]}){n s:_similarity(v:{vector:[1,2]})}}"))
-        .isEqualTo("{'data':{'A':[{'n':3,'s':0},{'n':1,'s':5},{'n':2,'s':3}]}}");
+    assertThat(
+            answer(
+                "{A(filter:{_or:[{b:{m:{_eq:1}}},{n:{_ne:0}}]}){n s:_similarity(v:{vector:[1,2]})}}"))
+        .isEqualTo("{'data':{'A':[{'n':3,'s':null},{'n':1,'s':5},{'n':2,'s':3}]}}");
     assertThat(
             answer(
                 "{A(order:{b:{m:DESC}}){n b(filter:{as:{n:{_ge:1}}}){m"

@@ -192,7 +192,11 @@ record SampleStore(String host) {
     String live = "Live @materialized(if: false) {label: String by: String}";
     String transform = lens("{\"by\":\"lens\"}");
     send("nobody", "POST", "/api/v0/view", view.formatted(live, transform));
-    send("nobody", "POST", "/api/v0/view", view.formatted("Kept {label: String}", "null"));
+    send(
+        "nobody",
+        "POST",
+        "/api/v0/view",
+        view.formatted("Kept @materialized {label: String}", "null"));
     send("nobody", "POST", "/api/v0/view/refresh", "");
   }
 

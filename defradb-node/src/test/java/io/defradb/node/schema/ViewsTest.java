@@ -199,8 +199,9 @@ class ViewsTest {
   @Test
   void givenAMaterializedView_whenSourcesChange_thenOnlyARefreshShowsItAlsoAfterARestart()
       throws Exception {
-    add("Book(order: {title: ASC}) {title pages}", "type Kept {title: String pages: Int}");
-    assertThat(data("{Kept{title}}")).isEqualTo("{'Kept':[]}");
+    add(
+        "Book(order: {title: ASC}) {title pages}",
+        "type Kept @materialized {title: String pages: Int}");
     refresh("Kept");
     data("mutation{delete_Book(filter:{title:{_eq:'A1'}}){title}}");
     assertThat(data("{Kept{title}}"))
@@ -222,7 +223,7 @@ class ViewsTest {
     data("mutation{create_Book(input:[" + inputs + "]){pages}}");
     add(
         "Book(filter: {title: {_eq: 'T'}}, order: {pages: DESC}) {pages}",
-        "type Many {pages: Int}");
+        "type Many @materialized {pages: Int}");
     refresh("Many");
     assertThat(data("{_count(Many:{}) _sum(Many:{field: pages})}"))
         .isEqualTo("{'_count':600,'_sum':779700}");

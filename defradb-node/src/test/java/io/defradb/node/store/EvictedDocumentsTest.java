@@ -91,7 +91,7 @@ class EvictedDocumentsTest {
     edge.graphql("mutation{create_Pump(input:{name:'p',site:'" + site + "'}){name}}");
     String view = "{\"Query\":\"Site{name}\",\"SDL\":\"type %s {name: String}\"}";
     edge.send("POST", "/view", view.formatted("Live @materialized(if: false)"));
-    edge.send("POST", "/view", view.formatted("Kept"));
+    edge.send("POST", "/view", view.formatted("Kept @materialized"));
     edge.send("POST", "/view/refresh", "");
 
     evictAll("Site");

@@ -189,7 +189,7 @@ class LargeTransactionTest {
     RequestRunner runner = Dialect.newRequestRunner(new QueryLimits(8 << 10, 1 << 20), views);
     String text = IntStream.range(0, 50).mapToObj(i -> "n" + i).collect(Collectors.joining(" "));
     String query = "User { " + text.replaceAll("(n\\d+)", "$1: name") + " }";
-    String sdl = "type Row { " + text.replaceAll("(n\\d+)", "$1: String") + " }";
+    String sdl = "type Row @materialized { " + text.replaceAll("(n\\d+)", "$1: String") + " }";
     change((transaction, writer) ->
         editor.addView(transaction, sdl, catalog -> views.source(query, null, catalog)));
 

@@ -37,6 +37,6 @@ record Type(String name, List<Field> fields, List<Link> links, String directives
    * them, and fails on aggregates over their arrays.
    */
   boolean isMaterialized() {
-    return isView && directives.isEmpty();
+    return isView && !directives.contains("if: false");
   }
 }

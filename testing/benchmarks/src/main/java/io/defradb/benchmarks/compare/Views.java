@@ -40,7 +40,7 @@ final class Views {
       selection += " " + link.name() + " {" + names(inner.fields()) + "}";
       types.add(inner);
     }
-    String materialized = chance.pick(List.of("", " @materialized(if: false)"));
+    String materialized = chance.pick(List.of(" @materialized", " @materialized(if: false)"));
     types.add(0, new Type(name, fields, links, materialized, true));
     String query =
         source.name()
