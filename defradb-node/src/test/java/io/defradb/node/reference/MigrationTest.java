@@ -183,7 +183,8 @@ class MigrationTest {
         assertThat(TestNodes.sendRequest(old, "POST", "/api/v0/p2p/replicators", body).statusCode())
             .isEqualTo(200);
       }
-      MigrationRun run = migrate();
+      assertThat(migrate().exit()).isEqualTo(1);
+      MigrationRun run = migrate("--partial");
       assertThat(run.exit()).as(run.toString()).isZero();
       assertThat(run.out() + run.err())
           .containsOnlyOnce("p2p replicator set")
@@ -241,7 +242,7 @@ class MigrationTest {
             + module
             + "\",\"Arguments\":{\"mark\":\"by lens\"}}]}}");
 
-    MigrationRun run = migrate();
+    MigrationRun run = migrate("--partial");
 
     assertThat(run.exit()).as(run.toString()).isZero();
     assertThat(run.out()).contains(module);
@@ -375,12 +376,12 @@ class MigrationTest {
 
     assertThat(migrate().err()).contains("Give the policies with --policy FILE");
     assertThat(migrate("--policy", policy.toString()).err()).contains("policy creator");
-    MigrationRun run = migrate("--policy", policy.toString(), "--identity", ann.key());
+    MigrationRun run = migrate("--policy", policy.toString(), "--identity", ann.key(), "--partial");
 
     assertThat(run.exit()).as(run.toString()).isZero();
     assertThat(ann.graphql(here, query)).isEqualTo(ann.graphql(old, query)).contains("of ann");
     assertThat(Person.NOBODY.graphql(here, query)).contains("open").doesNotContain("of ann");
-    assertThat(migrate("--identity", bob.key()).exit()).isZero();
+    assertThat(migrate("--identity", bob.key(), "--partial").exit()).isZero();
     assertThat(bob.graphql(here, query)).isEqualTo(bob.graphql(old, query)).contains("of bob");
     assertThat(ann.graphql(here, query)).doesNotContain("of bob");
   }
@@ -400,11 +401,12 @@ class MigrationTest {
     String path = "/api/v0/acp/document/relationship";
     ann.sendRequest(old, "POST", path, relationship.toString());
     Path policy = Files.writeString(root.resolve("policy.json"), POLICY);
-    assertThat(migrate("--policy", policy.toString(), "--identity", ann.key()).exit()).isZero();
+    assertThat(migrate("--policy", policy.toString(), "--identity", ann.key(), "--partial").exit())
+        .isZero();
 
     MigrationRun refused = migrate("--identity", bob.key());
     ann.sendRequest(here, "POST", path, relationship.toString());
-    MigrationRun shared = migrate("--identity", bob.key());
+    MigrationRun shared = migrate("--identity", bob.key(), "--partial");
 
     assertThat(refused.exit()).isEqualTo(1);
     assertThat(refused.out()).contains("it belongs to another one. Run this with the owner's key");

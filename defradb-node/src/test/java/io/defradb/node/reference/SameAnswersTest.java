@@ -347,7 +347,7 @@ class SameAnswersTest {
         all(DOC_ID, answer("mutation{create_P(input:{t:'p', a:'" + u + "'}){_docID}}")).get(0);
     answer("mutation{update_U(input:{n:2}){n}}");
     Path file = root.resolve("p.json");
-    String body = "{\"filepath\":\"" + file + "\",\"collections\":[\"P\"]}";
+    String body = "{\"filepath\":\"" + file + "\",\"collections\":[\"P\"],\"valuesOnly\":true}";
     assertThat(sendRequest(node, "POST", "/api/v0/backup/export", body).statusCode())
         .isEqualTo(200);
     String row = "{'_docID':'%s','_docIDNew':'%s','a_id':'%s','t':'p'}".formatted(p, p, u);
