@@ -212,7 +212,7 @@ public final class StartCommand {
   private static void printBanner(PrintStream err) {
     err.println(STARS);
     err.println("DEVELOPMENT MODE IS ENABLED");
-    err.println("Everyone who can reach this node can purge all its data.");
+    err.println("Everyone who may administer this node can purge all its data.");
     err.println("Not for production.");
     err.println(STARS);
   }

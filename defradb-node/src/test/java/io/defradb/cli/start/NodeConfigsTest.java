@@ -41,7 +41,7 @@ class NodeConfigsTest {
                 false,
                 root.resolve("data"),
                 true,
-                NodeConfig.Durability.OS,
+                NodeConfig.Durability.SYNC,
                 Runtime.getRuntime().maxMemory() / 4));
     NodeConfig.KeyringFolder keyring = config.keys().keyring();
     assertThat(keyring).isEqualTo(new NodeConfig.KeyringFolder(root.resolve("keys"), ""));

@@ -407,7 +407,7 @@ class DocumentAccessTest {
     JsonNode described = JSON.readTree(ann.sendRequest(node, "GET", collections, "").body());
     String policy = described.findValue("Policy").get("ID").asText();
     Path file = root.resolve("backup.json");
-    String body = "{\"filepath\":\"" + file + "\"}";
+    String body = "{\"filepath\":\"" + file + "\",\"valuesOnly\":true}";
     assertThat(ann.sendRequest(node, "POST", "/api/v0/backup/export", body).statusCode())
         .isEqualTo(200);
     Files.writeString(file, " ".repeat((int) BackupImport.BYTES_MAX), StandardOpenOption.APPEND);
@@ -452,7 +452,7 @@ class DocumentAccessTest {
   void givenAProtectedDocument_whenExported_thenOnlyReadersHaveIt() throws Exception {
     for (Person person : List.of(ann, bob)) {
       Path file = root.resolve("backup.json");
-      String body = "{\"filepath\":\"" + file + "\"}";
+      String body = "{\"filepath\":\"" + file + "\",\"partial\":true}";
       assertThat(person.sendRequest(node, "POST", "/api/v0/backup/export", body).statusCode())
           .isEqualTo(200);
       assertThat(Files.readString(file).contains("secret")).isEqualTo(person.equals(ann));

@@ -288,6 +288,7 @@ class ErasureFilesTest {
               .put("filepath", root.resolve("export-" + history).toString())
               .put("history", history)
               .put("warnings", true)
+              .put("partial", true)
               .toString());
       send(node, "POST", "/backup/export", exports.get(exports.size() - 1));
     }
