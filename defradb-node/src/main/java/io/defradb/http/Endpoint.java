@@ -40,6 +40,11 @@ public interface Endpoint {
     return false;
   }
 
+  /** Returns whether this is a file for browsers, to whose URL links may add any parameters. */
+  default boolean isStaticFile() {
+    return false;
+  }
+
   /**
    * Handles one request. It may block on storage, but on nothing slower.
    *

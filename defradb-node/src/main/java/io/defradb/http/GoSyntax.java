@@ -10,23 +10,17 @@ import io.defradb.error.ErrorCode;
 final class GoSyntax {
   private GoSyntax() {}
 
-  static boolean isTrue(String text) {
+  static boolean parseBool(String parameter, String text) {
     return switch (text) {
       case "1", "t", "T", "true", "TRUE", "True" -> true;
-      default -> false;
-    };
-  }
-
-  static boolean parseBool(String text) {
-    if (isTrue(text)) {
-      return true;
-    }
-    return switch (text) {
       case "0", "f", "F", "false", "FALSE", "False" -> false;
       default ->
           throw new DefraException(
               ErrorCode.INVALID_ARGUMENT,
-              "strconv.ParseBool: parsing \"" + text + "\": invalid syntax; give true or false");
+              "strconv.ParseBool: parsing \""
+                  + text
+                  + "\": invalid syntax; give true or false for "
+                  + parameter);
     };
   }
 }

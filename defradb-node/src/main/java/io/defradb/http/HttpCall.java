@@ -1,5 +1,6 @@
 package io.defradb.http;
 
+import io.defradb.json.MemberCheck;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.acp.NodeAccess;
 import io.defradb.acp.Principal;
@@ -48,7 +49,11 @@ public final class HttpCall {
       Function<String, @Nullable String> headers,
       byte[] body,
       boolean isLocal,
-      boolean isConfidential) {}
+      boolean isConfidential) {
+    Request withQuery(Map<String, List<String>> other) {
+      return new Request(method, path, other, headers, body, isLocal, isConfidential);
+    }
+  }
 
   /**
    * Creates the call of an admitted request.
@@ -82,7 +87,7 @@ public final class HttpCall {
     return value;
   }
 
-  /** Returns the first value of a query parameter, decoded, or {@code null} if it is missing. */
+  /** Returns the value of a query parameter, decoded, or {@code null} if it is missing. */
   public @Nullable String query(String name) {
     List<String> values = request.query.get(name);
     return values == null ? null : values.get(0);
@@ -94,13 +99,22 @@ public final class HttpCall {
    */
   public boolean queryFlag(String name) {
     String text = query(name);
-    return text != null && GoSyntax.parseBool(text);
+    return text != null && GoSyntax.parseBool(name, text);
   }
 
-  /** Returns false if the parameter is missing or not a boolean. */
-  public boolean lenientFlag(String name) {
+  /**
+   * Returns the items of a parameter, which are separated by commas; none if it is missing. An
+   * empty item is an INVALID_ARGUMENT.
+   */
+  public List<String> queryList(String name) {
     String text = query(name);
-    return text != null && GoSyntax.isTrue(text);
+    List<String> items = text == null || text.isEmpty() ? List.of() : List.of(text.split(",", -1));
+    if (items.stream().anyMatch(String::isBlank)) {
+      throw new DefraException(
+          ErrorCode.INVALID_ARGUMENT,
+          "the parameter " + name + " has an empty item; remove the surplus comma");
+    }
+    return items;
   }
 
   /** Returns a header by its case-insensitive name. */
@@ -113,6 +127,11 @@ public final class HttpCall {
     return request.body;
   }
 
+  /** Returns false for no body, and for the empty object or null that stands for none. */
+  public boolean hasBody() {
+    return RequestCheck.hasContent(request.body);
+  }
+
   public String bodyText() {
     return new String(request.body, StandardCharsets.UTF_8);
   }
@@ -123,11 +142,13 @@ public final class HttpCall {
   }
 
   /**
-   * Returns the members of a body with the given shape, none for null. Anything else is an
-   * INVALID_JSON.
+   * Returns the members of a body with the given shape, none for null. A wrong type is an
+   * INVALID_JSON, and what {@link MemberCheck} rejects is an INVALID_ARGUMENT.
    */
   public JsonMembers bodyJson(JsonShape shape) {
-    return JsonBody.DECODER.read(bodyJson(), shape);
+    JsonMembers members = JsonBody.DECODER.read(bodyJson(), shape);
+    MemberCheck.require(members.object(), shape);
+    return members;
   }
 
   /** Returns whether the client is on the node's machine, without a proxy. */
@@ -175,6 +196,15 @@ public final class HttpCall {
   /** Returns whether the request runs inside a transaction that the client opened. */
   public boolean hasTransaction() {
     return session != null;
+  }
+
+  /** Rejects the client's transaction, for an operation that discarding it would not undo. */
+  public void requireNoTransaction() {
+    if (session != null) {
+      throw new DefraException(
+          ErrorCode.UNSUPPORTED,
+          "this operation cannot be part of a transaction: omit " + Operation.TRANSACTION_HEADER);
+    }
   }
 
   /**

@@ -35,6 +35,9 @@ public record Operation(
     ErrorForm errorForm,
     TransactionSource transactionSource) {
 
+  /** The header that names a client's open transaction. */
+  public static final String TRANSACTION_HEADER = "x-defradb-tx";
+
   public static final String JSON = "application/json";
   public static final String TEXT = "text/plain";
   public static final String EVENT_STREAM = "text/event-stream";
@@ -50,8 +53,14 @@ public record Operation(
    * A parameter.
    *
    * @param schema JSON Schema text
+   * @param mayBeEmpty whether an empty value stands for an omitted one
    */
-  public record Parameter(In in, String name, String description, String schema) {
+  public record Parameter(
+      In in, String name, String description, String schema, boolean mayBeEmpty) {
+    boolean isBoolean() {
+      return schema.contains("\"boolean\"");
+    }
+
     public enum In {
       PATH,
       QUERY
@@ -137,11 +146,26 @@ public record Operation(
    * @param schema JSON Schema text, {@code {"type":"string"}} for most
    */
   public Operation pathParameter(String name, String description, String schema) {
-    return with(new Parameter(Parameter.In.PATH, name, description, schema));
+    return with(new Parameter(Parameter.In.PATH, name, description, schema, false));
   }
 
+  /** Adds a query parameter. {@link RequestCheck} rejects undeclared ones, and empty values. */
   public Operation query(String name, String description, String schema) {
-    return with(new Parameter(Parameter.In.QUERY, name, description, schema));
+    return with(new Parameter(Parameter.In.QUERY, name, description, schema, false));
+  }
+
+  /** Adds a string parameter that neither selects nor protects, such as the cursor of a page. */
+  public Operation queryOrEmpty(String name, String description) {
+    return with(
+        new Parameter(Parameter.In.QUERY, name, description, "{\"type\":\"string\"}", true));
+  }
+
+  /** Returns the names of the query parameters. */
+  List<String> queryNames() {
+    return parameters.stream()
+        .filter(it -> it.in() == Parameter.In.QUERY)
+        .map(Parameter::name)
+        .toList();
   }
 
   public Operation jsonBody(String schema) {
@@ -151,6 +175,11 @@ public record Operation(
   /** Describes the body by the shape with which the endpoint parses it. */
   public Operation jsonBody(JsonShape shape) {
     return jsonBody(shape.schema());
+  }
+
+  /** Allows a body, without requiring it. The OpenAPI document omits that of a GET. */
+  public Operation optionalBody(JsonShape shape) {
+    return withBody(new Body(JSON, shape.schema(), false));
   }
 
   public Operation textBody(String schema) {

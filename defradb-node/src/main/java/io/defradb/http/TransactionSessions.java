@@ -85,12 +85,12 @@ public final class TransactionSessions implements AutoCloseable {
   }
 
   /**
-   * Returns the transaction that a request names, or {@code null} if the ID is missing, empty or 0.
-   * Any other ID that is not open yields a closed session, so that the request fails instead of
-   * running outside of a transaction.
+   * Returns the transaction that a request names, or {@code null} if the ID is missing. An ID that
+   * is not open yields a closed session, so that the request fails instead of running outside of a
+   * transaction.
    */
   public @Nullable TransactionSession find(@Nullable String id) {
-    if (id == null || id.isEmpty() || id.equals("0")) {
+    if (id == null) {
       return null;
     }
     try {

@@ -19,7 +19,7 @@ class BodyEncodingTest {
     try (var server =
         new TestServer(
             TestServer.endpoint(
-                TestServer.post("/echo"),
+                TestServer.post("/echo").query("name", "", "{}"),
                 call -> Response.text(200, call.bodyJson() + " " + call.query("name"))))) {
       URI uri = URI.create("http://127.0.0.1:" + server.address().getPort() + "/api/v0" + target);
       return HttpClient.newHttpClient()

@@ -36,7 +36,7 @@ class EventLoopsTest {
     return new Endpoint() {
       @Override
       public Operation operation() {
-        return TestServer.get(path);
+        return TestServer.get(path).query("reads", "", "{}");
       }
 
       @Override

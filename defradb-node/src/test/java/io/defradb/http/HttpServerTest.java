@@ -123,18 +123,21 @@ class HttpServerTest {
   }
 
   @Test
-  void givenPairsOfTheQueryThatAreWrittenWrongly_whenQueried_thenTheOthersCount()
+  void givenPairsOfTheQueryThatAreWrittenWrongly_whenQueried_thenTheRequestIsRejected()
       throws IOException {
     Endpoint echo =
         TestServer.endpoint(
-            TestServer.get("/q"),
-            call ->
-                Response.text(200, call.query("a") + "|" + call.query("b") + "|" + call.query("")));
+            TestServer.get("/q").query("a", "", "{}").query("b", "", "{}"),
+            call -> Response.text(200, call.query("a") + "|" + call.query("b")));
     try (var server = new TestServer(echo);
         RawClient client = server.connect()) {
-      String path = "/api/v0/q?a=%zz&b=x;y&a=%4&b=1+%2B%C3%A9=&a=2&a=3&=e&&%zz=1";
-      assertThat(client.exchange("GET", path).body()).isEqualTo("2|1 +é=|e");
-      assertThat(client.exchange("GET", "/api/v0/q?").body()).isEqualTo("null|null|null");
+      for (String query :
+          List.of("a=%zz", "a=%4", "%zz=1", "=e", "a=2&a=3", "&".repeat(1024) + "a=1")) {
+        assertThat(client.exchange("GET", "/api/v0/q?" + query).status()).as(query).isEqualTo(400);
+      }
+      assertThat(client.exchange("GET", "/api/v0/q?a=x;y&&b=1+%2B%C3%A9=").body())
+          .isEqualTo("x;y|1 +é=");
+      assertThat(client.exchange("GET", "/api/v0/q?").body()).isEqualTo("null|null");
     }
   }
 
@@ -268,8 +271,8 @@ class HttpServerTest {
                   .read()
                   .body())
           .isEqualTo("did:key:good");
-      assertThat(client.request("GET", "/api/v0/me", "Authorization:\r\n", "").read().body())
-          .isEmpty();
+      assertThat(client.request("GET", "/api/v0/me", "Authorization:\r\n", "").read().status())
+          .isEqualTo(400);
     }
   }
 

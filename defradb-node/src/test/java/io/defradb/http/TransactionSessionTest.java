@@ -92,7 +92,7 @@ class TransactionSessionTest {
                     .request("GET", "/api/v0/in", "x-defradb-tx: " + id + "\r\n", "")
                     .read()
                     .body())
-            .contains(id.isEmpty() || id.equals("0") ? "false" : "invalid transaction id");
+            .contains(id.isEmpty() ? "is empty" : "invalid transaction id");
       }
     }
     assertThat(fake.events).contains("commit 2", "close 2");

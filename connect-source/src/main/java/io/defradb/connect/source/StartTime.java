@@ -30,7 +30,7 @@ record StartTime(DefraClient client, List<String> collections, Instant time) {
     while (low < high) {
       long middle = (low + high) >>> 1;
       try {
-        JsonNode next = firstAfter(middle);
+        JsonNode next = firstAfter(info.path("feedId").asText(), middle);
         if (next.isMissingNode()) {
           high = middle;
         } else if (Instant.parse(next.path("time").asText()).isBefore(time)) {
@@ -56,8 +56,12 @@ record StartTime(DefraClient client, List<String> collections, Instant time) {
   }
 
   /** Returns the first change after a sequence number; a missing node if there is none. */
-  private JsonNode firstAfter(long seq) throws InterruptedException {
-    String query = "/changes?limit=1&detail=brief&collections=" + String.join(",", collections);
+  private JsonNode firstAfter(String feedId, long seq) throws InterruptedException {
+    String query =
+        "/changes?limit=1&detail=brief&feedId="
+            + DefraClient.encode(feedId)
+            + "&collections="
+            + String.join(",", collections);
     JsonNode page;
     long since = seq;
     do {

@@ -16,6 +16,11 @@ record FileEndpoint() implements Endpoint {
   }
 
   @Override
+  public boolean isStaticFile() {
+    return true;
+  }
+
+  @Override
   public Response handle(HttpCall call) {
     return ConsoleFile.answer(call.pathParameter("file"));
   }

@@ -17,6 +17,11 @@ record FolderEndpoint() implements Endpoint {
   }
 
   @Override
+  public boolean isStaticFile() {
+    return true;
+  }
+
+  @Override
   public Response handle(HttpCall call) {
     return ConsoleFile.answer(call.pathParameter("folder") + "/" + call.pathParameter("file"));
   }

@@ -16,6 +16,11 @@ record PageEndpoint() implements Endpoint {
   }
 
   @Override
+  public boolean isStaticFile() {
+    return true;
+  }
+
+  @Override
   public Response handle(HttpCall call) {
     String accepted = call.header("Accept");
     return accepted != null && accepted.contains("text/html")

@@ -1,5 +1,7 @@
 package io.defradb.http.dispatch;
 
+import java.util.Objects;
+import io.defradb.http.RequestCheck;
 import io.defradb.acp.NodeAccess.Permission;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -169,7 +171,7 @@ public final class RequestExecution {
     }
     TransactionSessions sessions = apiDeployment.httpApi().transactions();
     return switch (match.operation().transactionSource()) {
-      case HEADER -> sessions.find(request.header("x-defradb-tx"));
+      case HEADER -> sessions.find(request.header(Operation.TRANSACTION_HEADER));
       case PATH -> sessions.find(match.parameters().get("id"));
     };
   }
@@ -323,6 +325,11 @@ public final class RequestExecution {
     }
     HttpCall.Request received = request.asCallRequest(client.isLocal(), client.isConfidential());
     audit.admit(received);
+    if (!endpoint.isStaticFile()) {
+      received =
+          RequestCheck.checked(
+              Objects.requireNonNull(match.operation()), received, request.head().headers());
+    }
     listing.begin(summary, admission.principal().did(), request.startNanos());
     var call =
         new HttpCall(

@@ -11,19 +11,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Parses the query string of an HTTP request's URL into percent-decoded parameters. Malformed pairs
- * (an invalid escape, a semicolon) are ignored.
- */
+/** Parses the query string of an HTTP request's URL into percent-decoded parameters. */
 final class QueryStringParser {
   private static final int PAIRS_MAX = 1024;
 
   private QueryStringParser() {}
 
   /**
-   * Returns the values by name, in the order of the text. Pairs beyond the limit are ignored.
+   * Returns the values by name, in the order of the text.
    *
-   * @throws DefraException a pair is not valid UTF-8
+   * @throws DefraException a pair has an invalid escape or is not valid UTF-8, or there are too
+   *     many
    */
   static Map<String, List<String>> parse(String target) {
     int start = target.indexOf('?');
@@ -32,7 +30,11 @@ final class QueryStringParser {
     }
     var values = new LinkedHashMap<String, List<String>>();
     int pairs = 0;
-    for (int at = start + 1; at <= target.length() && pairs < PAIRS_MAX; pairs++) {
+    for (int at = start + 1; at <= target.length(); pairs++) {
+      if (pairs == PAIRS_MAX) {
+        throw new DefraException(
+            ErrorCode.INVALID_ARGUMENT, "the URL has too many parameters", "Max", PAIRS_MAX);
+      }
       int end = target.indexOf('&', at);
       end = end < 0 ? target.length() : end;
       add(target.substring(at, end), values);
@@ -47,27 +49,30 @@ final class QueryStringParser {
   }
 
   private static void add(String pair, Map<String, List<String>> values) {
-    if (pair.isEmpty() || pair.indexOf(';') >= 0) {
+    if (pair.isEmpty()) {
       return;
     }
     int equals = pair.indexOf('=');
-    Optional<String> name = decode(equals < 0 ? pair : pair.substring(0, equals));
-    Optional<String> value = decode(equals < 0 ? "" : pair.substring(equals + 1));
-    if (name.isPresent() && value.isPresent()) {
-      values.computeIfAbsent(name.get(), unused -> new ArrayList<>()).add(value.get());
-    }
+    String name = decode(equals < 0 ? pair : pair.substring(0, equals));
+    String value = decode(equals < 0 ? "" : pair.substring(equals + 1));
+    values.computeIfAbsent(name, unused -> new ArrayList<>()).add(value);
   }
 
-  private static Optional<String> decode(String text) {
+  private static String decode(String text) {
     if (text.indexOf('%') < 0) {
-      return Optional.of(text.replace('+', ' '));
+      return text.replace('+', ' ');
     }
-    Optional<byte[]> utf8 = bytes(text);
-    if (utf8.isPresent() && Utf8.firstInvalid(utf8.get()) >= 0) {
+    byte[] utf8 =
+        bytes(text)
+            .orElseThrow(() ->
+                new DefraException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "a parameter of the URL has an invalid escape; write % as %25"));
+    if (Utf8.firstInvalid(utf8) >= 0) {
       throw new DefraException(
           ErrorCode.INVALID_ARGUMENT, "a parameter of the URL is not valid UTF-8", "Value", text);
     }
-    return utf8.map(bytes -> new String(bytes, StandardCharsets.UTF_8));
+    return new String(utf8, StandardCharsets.UTF_8);
   }
 
   /** Decodes the escapes of a text; empty if one is invalid. */

@@ -94,6 +94,6 @@ record ClientMessage(String type, String id, byte[] payload) {
     if (!value.isTextual() || !value.textValue().chars().allMatch(c -> c >= ' ' && c <= '~')) {
       throw new IOException("authorization must be a string of printable ASCII characters");
     }
-    return value.textValue().isBlank() ? null : value.textValue().strip();
+    return value.textValue().strip();
   }
 }

@@ -260,20 +260,37 @@ public final class DefraClient implements ObjectStore, AutoCloseable {
    * Starts to push collections to a peer, or adds to what is pushed there.
    *
    * @param peer a multiaddress, such as {@code /ip4/10.0.0.7/tcp/9171/p2p/12D3…}
-   * @param collections names, empty = all existing ones
+   * @param collections at least one name
    * @param filters GraphQL filters by collection name, such as {@code Map.of("User", Map.of("age",
    *     Map.of("_gt", 21)))}: the peer receives only documents that match. Other collections keep
    *     their filter, initially none; an empty map removes it
    */
   public void setReplicator(String peer, List<String> collections, Map<String, ?> filters)
       throws InterruptedException {
+    if (collections.isEmpty()) {
+      throw new DefraException(
+          ErrorCode.INVALID_ARGUMENT,
+          "the list of collections is empty; name at least one, or call setReplicator(peer) for all");
+    }
+    ObjectNode body = replicator(peer);
+    body.set("Collections", json.valueToTree(collections));
+    if (!filters.isEmpty()) {
+      body.putPOJO("Filter", filters);
+    }
+    call("POST", "/p2p/replicators", RequestValues.toJson(body));
+  }
+
+  /** Starts to push all existing collections to a peer. */
+  public void setReplicator(String peer) throws InterruptedException {
+    call("POST", "/p2p/replicators", RequestValues.toJson(replicator(peer)));
+  }
+
+  private ObjectNode replicator(String peer) {
     int end = peer.lastIndexOf("/p2p/");
     ObjectNode body = json.createObjectNode();
     ObjectNode info = body.putObject("Info").put("ID", end < 0 ? "" : peer.substring(end + 5));
     info.putArray("Addrs").add(end < 0 ? peer : peer.substring(0, end));
-    body.set("Collections", json.valueToTree(collections));
-    body.putPOJO("Filter", filters);
-    call("POST", "/p2p/replicators", RequestValues.toJson(body));
+    return body;
   }
 
   /**

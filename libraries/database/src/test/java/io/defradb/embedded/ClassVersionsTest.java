@@ -134,7 +134,7 @@ class ClassVersionsTest {
         unreadable++;
       }
     }
-    assertThat(older.all().list()).hasSize(4 - unreadable);
+    assertThat(older.all().skipUnreadable().list()).hasSize(4 - unreadable);
     assertThat(older.all().unreadable()).hasSize(unreadable);
     pair.scalars().forEach(newer::checkFilter);
   }

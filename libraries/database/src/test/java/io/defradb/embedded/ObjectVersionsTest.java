@@ -121,7 +121,25 @@ public class ObjectVersionsTest extends ObjectStoreTests {
   record NewTask(@Id int id, @JsonAlias("name") String title, NewState state, Set<NewLine> lines) {}
 
   @Test
-  void givenAnUnknownConstant_thenPagesAndWatchesOmitAndReportItAndSaveKeepsIt() throws Exception {
+  void givenAnUnknownConstant_whenAQuerySelectsIt_thenTheQueryFailsAndDeletesNothing() {
+    var older = store.collection(OldTask.class);
+    store
+        .collection(NewTask.class)
+        .saveAll(
+            List.of(
+                new NewTask(1, "", NewState.OPEN, null),
+                new NewTask(2, "", NewState.PAUSED, null)));
+
+    assertThatThrownBy(older::list).hasMessageContaining("PAUSED");
+    assertThatThrownBy(older::deleteAll).hasMessageContaining("PAUSED");
+    assertThatThrownBy(() -> older.watch(tasks -> {})).hasMessageContaining("PAUSED");
+    assertThat(older.count()).isEqualTo(2);
+    assertThat(older.where(eq(OldTask::id, 1)).list()).hasSize(1);
+  }
+
+  @Test
+  void givenAnUnknownConstant_whenSkipped_thenPagesAndWatchesOmitAndReportItAndSaveKeepsIt()
+      throws Exception {
     var older = store.collection(OldTask.class);
     var newer = store.collection(NewTask.class);
     newer.saveAll(
@@ -131,13 +149,13 @@ public class ObjectVersionsTest extends ObjectStoreTests {
     var failure = new CompletableFuture<RuntimeException>();
     var shown = new CompletableFuture<List<OldTask>>();
 
-    assertThat(older.orderBy(OldTask::id).limit(2).list())
+    assertThat(older.skipUnreadable().orderBy(OldTask::id).limit(2).list())
         .extracting(OldTask::id)
         .containsExactly(1, 3);
-    assertThat(older.orderBy(OldTask::id).offset(2).limit(2).list())
+    assertThat(older.skipUnreadable().orderBy(OldTask::id).offset(2).limit(2).list())
         .extracting(OldTask::id)
         .containsExactly(4, 5);
-    older.watch(shown::complete, failure::complete);
+    older.skipUnreadable().watch(shown::complete, failure::complete);
     assertThat(shown.get(1, TimeUnit.MINUTES)).hasSize(4);
     assertThat(failure.get(1, TimeUnit.MINUTES)).hasMessageContaining("PAUSED");
     assertThatThrownBy(() -> older.save(new OldTask(2, "b", null, null)))
@@ -561,7 +579,7 @@ public class ObjectVersionsTest extends ObjectStoreTests {
         .save(new OldMeeting("ABCDEF00-0000-4000-8000-000000000000", "a", null));
     var newer = store.collection(NewMeeting.class);
 
-    assertThat(newer.list()).isEmpty();
+    assertThat(newer.skipUnreadable().list()).isEmpty();
     assertThat(newer.unreadable()).hasSize(1);
   }
 

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Declares the expected member names and types of a JSON input object, such as an HTTP request
- * body, so that the input can be validated and described. The names are case-insensitive; unknown
- * members are ignored. Immutable.
+ * body, so that the input can be validated and described. The names are case-insensitive. {@link
+ * MemberCheck} rejects unknown members. Immutable.
  */
 public final class JsonShape {
   /** A value with a long and a short form, such as a filter as JSON or as GraphQL text. */
@@ -25,8 +25,12 @@ public final class JsonShape {
 
   private final List<String> required;
 
-  private JsonShape(String name, Map<String, JsonType> members, List<String> required) {
+  private final List<String> selectors;
+
+  private JsonShape(
+      String name, Map<String, JsonType> members, List<String> required, List<String> selectors) {
     this.required = required;
+    this.selectors = selectors;
     this.name = name;
     this.members = members;
   }
@@ -37,7 +41,7 @@ public final class JsonShape {
    * @param name the name of the objects in error messages
    */
   public static JsonShape of(String name) {
-    return new JsonShape(name, Map.of(), List.of());
+    return new JsonShape(name, Map.of(), List.of(), List.of());
   }
 
   public String name() {
@@ -53,7 +57,7 @@ public final class JsonShape {
   public JsonShape with(String member, JsonType type) {
     var more = new LinkedHashMap<>(members);
     more.put(member, type);
-    return new JsonShape(name, more, required);
+    return new JsonShape(name, more, required, selectors);
   }
 
   public JsonShape text(String member) {
@@ -93,7 +97,24 @@ public final class JsonShape {
 
   /** Names the members that the {@link #schema} requires. The reader of the input checks them. */
   public JsonShape requiring(String... names) {
-    return new JsonShape(name, members, List.of(names));
+    return new JsonShape(name, members, List.of(names), selectors);
+  }
+
+  /**
+   * Names the members that select, narrow or protect. They may be omitted, but must not be null or
+   * empty, or have such elements.
+   */
+  public JsonShape selecting(String... names) {
+    return new JsonShape(name, members, required, List.of(names));
+  }
+
+  boolean isSelecting(String member) {
+    return selectors.contains(member);
+  }
+
+  /** Returns whether the shape declares no members, because another reader knows them. */
+  boolean isOpaque() {
+    return members.isEmpty();
   }
 
   /** Returns the JSON Schema text of the objects. */

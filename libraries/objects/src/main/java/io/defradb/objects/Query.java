@@ -35,7 +35,13 @@ public interface Query<T> {
     throw new UnsupportedOperationException();
   }
 
-  /** Returns the results. It logs and omits those that are {@link #unreadable}. */
+  /**
+   * Omits the documents that are {@link #unreadable}, instead of failing. They are logged, and a
+   * watch passes them to its second listener.
+   */
+  Query<T> skipUnreadable();
+
+  /** Returns the results. Throws {@code INVALID_VALUE} if one is {@link #unreadable}. */
   List<T> list();
 
   /**

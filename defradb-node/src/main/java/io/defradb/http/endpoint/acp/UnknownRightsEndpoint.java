@@ -35,14 +35,14 @@ record UnknownRightsEndpoint() implements Endpoint {
             AcpEndpoints.TAG,
             "List the documents whose rights have not arrived")
         .query("collection", "The name of a collection", TEXT)
-        .query("after", "The DocID after which the list continues", TEXT)
+        .queryOrEmpty("after", "The DocID after which the list continues")
         .answers(DOCUMENTS);
   }
 
   @Override
   public Response handle(HttpCall call) {
     String name = Objects.requireNonNullElse(call.query("collection"), "");
-    String after = call.query("after");
+    String after = Objects.requireNonNullElse(call.query("after"), "");
     return call.transact(
         true,
         transaction -> {
@@ -52,7 +52,7 @@ record UnknownRightsEndpoint() implements Endpoint {
               UnknownRights.list(
                   transaction,
                   collection,
-                  after == null ? null : DocIds.parse(after),
+                  after.isEmpty() ? null : DocIds.parse(after),
                   DOCUMENTS_MAX)) {
             json.beginObject().name("DocID").string(document.docId().text());
             json.name("State").string(document.isClosed() ? "closed" : "public");

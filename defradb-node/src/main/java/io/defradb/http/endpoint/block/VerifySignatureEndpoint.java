@@ -43,8 +43,7 @@ record VerifySignatureEndpoint() implements Endpoint {
     String cid = required(call, "cid");
     String hex = required(call, "public-key");
     String type = call.query("type");
-    PublicKey key =
-        PublicKey.parse(type == null || type.isEmpty() ? KeyType.SECP256K1.word() : type, hex);
+    PublicKey key = PublicKey.parse(type == null ? KeyType.SECP256K1.word() : type, hex);
     call.transact(
         true,
         transaction -> {
@@ -63,7 +62,7 @@ record VerifySignatureEndpoint() implements Endpoint {
 
   private static String required(HttpCall call, String name) {
     String value = call.query(name);
-    if (value == null || value.isEmpty()) {
+    if (value == null) {
       throw new DefraException(
           ErrorCode.INVALID_ARGUMENT, "required parameter " + name + " is missing");
     }

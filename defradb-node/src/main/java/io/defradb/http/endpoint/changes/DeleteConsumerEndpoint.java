@@ -34,6 +34,7 @@ final class DeleteConsumerEndpoint implements Endpoint {
 
   @Override
   public Response handle(HttpCall call) {
+    call.requireNoTransaction();
     feed.unregister(call.pathParameter("name"));
     return Response.empty();
   }

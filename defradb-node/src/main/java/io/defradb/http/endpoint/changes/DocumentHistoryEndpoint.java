@@ -36,7 +36,7 @@ record DocumentHistoryEndpoint(Feed feed) implements Endpoint {
             "Read the entries of one document, the newest first")
         .pathParameter("docID", "DocID", STRING)
         .query("limit", "maximum number of entries, 1 to 1000", "{\"type\":\"integer\"}")
-        .query("from", "the next commits of the previous page, separated by commas", STRING)
+        .queryOrEmpty("from", "the next commits of the previous page, separated by commas")
         .answers(ANSWER_SCHEMA)
         .codedErrors();
   }

@@ -56,7 +56,7 @@ record EvictedDocumentsEndpoint(Database database) implements Endpoint {
             "changes",
             "List the evicted documents that have a marker")
         .query("collection", "the name of a collection; required", STRING)
-        .query("from", "the field next of the previous page", STRING)
+        .queryOrEmpty("from", "the field next of the previous page")
         .answers(ANSWER_SCHEMA)
         .codedErrors();
   }
@@ -72,6 +72,7 @@ record EvictedDocumentsEndpoint(Database database) implements Endpoint {
     Principal principal = call.principal();
     principal.rights().requireRead(name);
     try (Transaction transaction = database.beginSynced()) {
+      Parameters.requireKnown(List.of(name), transaction.catalog());
       CollectionVersion collection = transaction.catalog().activeByName(name).orElse(null);
       while (collection != null && position.custody() < CUSTODIES.size()) {
         List<DocId> marked = marked(transaction, collection, position);

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 record LookupEndpoint(Feed feed, Database database) implements Endpoint {
   private static final int DOCUMENTS_MAX = 1_000;
   private static final JsonShape SHAPE =
-      JsonShape.of("http.lookupRequest").text("collection").texts("docIDs");
+      JsonShape.of("http.lookupRequest").text("collection").texts("docIDs").selecting("collection");
   private static final String ANSWER_SCHEMA =
       """
       {"type":"object","properties":{"feedId":{"type":"string"},"seq":{"type":"integer"},

@@ -1,9 +1,10 @@
 package io.defradb.http.endpoint.changes;
 
+import io.defradb.db.Catalog;
+import java.util.Collection;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.http.HttpCall;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -45,16 +46,7 @@ record Parameters(HttpCall call) {
 
   /** Returns items separated by commas; empty if the parameter is missing. */
   List<String> list(String name, int countMax) {
-    String value = text(name);
-    if (value == null) {
-      return List.of();
-    }
-    var items = new ArrayList<String>();
-    for (String item : value.split(",", -1)) {
-      if (!item.isEmpty()) {
-        items.add(item);
-      }
-    }
+    List<String> items = call.queryList(name);
     if (items.size() > countMax) {
       throw invalid(name, Integer.toString(items.size()), "at most " + countMax + " items");
     }
@@ -81,6 +73,17 @@ record Parameters(HttpCall call) {
       }
     }
     throw invalid(name, item, "any of " + EnumSet.allOf(type).toString().toLowerCase(Locale.ROOT));
+  }
+
+  /** Rejects names that no collection has had. A dropped collection keeps its entries. */
+  static void requireKnown(Collection<String> names, Catalog catalog) {
+    for (String name : names) {
+      if (catalog.activeByName(name).isEmpty()
+          && catalog.all().stream().noneMatch(version -> version.name().equals(name))) {
+        throw new DefraException(
+            ErrorCode.COLLECTION_NOT_FOUND, "collection not found", "Name", name);
+      }
+    }
   }
 
   static DefraException invalid(String name, String value, String wanted) {

@@ -84,6 +84,7 @@ final class PutConsumerEndpoint implements Endpoint {
 
   @Override
   public Response handle(HttpCall call) {
+    call.requireNoTransaction();
     JsonMembers body = call.bodyJson(SHAPE);
     JsonMembers delivery = body.isSet("delivery") ? new JsonMembers(body.get("delivery")) : null;
     DeliveryReport report = delivery == null ? null : report(body.text("feedId"), delivery);

@@ -1,5 +1,7 @@
 package io.defradb.http.endpoint.changes;
 
+import io.defradb.document.DocIds;
+import java.util.stream.Collectors;
 import io.defradb.db.feed.Feed;
 import io.defradb.db.feed.FeedGoneException;
 import io.defradb.db.feed.FeedQuery;
@@ -138,6 +140,15 @@ final class ReadChangesEndpoint implements Endpoint {
     try {
       FeedQuery query = query(parameters, fold(parameters, mode) == Fold.DOCUMENT);
       FeedReader reader = feed.open(place.feedId, place.start, query, call.principal());
+      // A reader that resumes may wait for a type, such as a connector on a new hub.
+      if (place.feedId == null && !query.collections().isEmpty()) {
+        call.transactSeparately(
+            true,
+            transaction -> {
+              Parameters.requireKnown(query.collections(), transaction.catalog());
+              return true;
+            });
+      }
       StreamSource stream =
           call.documentStream(() ->
               switch (mode) {
@@ -221,7 +232,9 @@ final class ReadChangesEndpoint implements Endpoint {
   private FeedQuery query(Parameters parameters, boolean isFolded) {
     return new FeedQuery(
         Set.copyOf(parameters.list("collections", NAMES_MAX)),
-        Set.copyOf(parameters.list("docIDs", NAMES_MAX)),
+        parameters.list("docIDs", NAMES_MAX).stream()
+            .map(text -> DocIds.parse(text).text())
+            .collect(Collectors.toSet()),
         Shard.parse(parameters.text("shard", "0/1")),
         parameters.constants("kinds", LogEntry.Kind.class, Set.of(LogEntry.Kind.DOCUMENT)),
         parameters.constants("origin", FeedQuery.OriginKind.class, Set.of()),

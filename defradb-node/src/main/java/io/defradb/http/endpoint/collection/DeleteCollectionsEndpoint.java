@@ -50,15 +50,14 @@ final class DeleteCollectionsEndpoint implements Endpoint {
 
   @Override
   public Response handle(HttpCall call) {
-    String names = call.query("name");
-    if (names == null || names.isBlank()) {
+    List<String> all = call.queryList("name");
+    if (all.isEmpty()) {
       throw new DefraException(ErrorCode.INVALID_ARGUMENT, "collection name can't be empty");
     }
     boolean isForced = call.queryFlag("force");
     return call.transact(
         false,
         transaction -> {
-          List<String> all = List.of(names.split(","));
           List<String> warnings =
               replication == null ? List.of() : new DropWarnings(transaction, all).of(replication);
           Set<String> removed = editor.remove(transaction, call.principal(), all, isForced);

@@ -39,7 +39,7 @@ final class DescribeCollectionsEndpoint implements Endpoint {
         .query(
             "get_inactive",
             "If true, inactive collections will be returned in addition to active ones",
-            CollectionEndpoints.TEXT_SCHEMA)
+            "{\"type\":\"boolean\"}")
         .query(
             "compact",
             "List only the IDs of versions that change nothing, in RepeatedAs",

@@ -178,9 +178,10 @@ record CreateDocumentsEndpoint() implements Endpoint {
     boolean isSkipping = isCompared || call.queryFlag(SKIP_EXISTING);
     boolean isUpsert = call.queryFlag(UPSERT);
     if (call.queryFlag(FILL)) {
-      if (isSkipping || isUpsert) {
+      if (isSkipping || isUpsert || !encryption(call).isNone()) {
         throw new DefraException(
-            ErrorCode.INVALID_ARGUMENT, "fill excludes upsert, skipExisting and skipEqual");
+            ErrorCode.INVALID_ARGUMENT,
+            "fill excludes upsert, skipExisting, skipEqual, encrypt and encryptFields");
       }
       return Mode.FILL;
     }
@@ -217,6 +218,9 @@ record CreateDocumentsEndpoint() implements Endpoint {
       this.isSingle = !DocumentJson.isArray(call.body());
       this.encryption = encryption(call);
       this.mode = mode(call);
+      if (mode == Mode.SKIP_EXISTING || mode == Mode.SKIP_EQUAL) {
+        writer.forImports();
+      }
     }
 
     void check(Map<String, Value> document) {
@@ -291,9 +295,7 @@ record CreateDocumentsEndpoint() implements Endpoint {
   }
 
   private static EncryptionChoice encryption(HttpCall call) {
-    String names = call.query("encryptFields");
     return new EncryptionChoice(
-        "true".equals(call.query("encrypt")),
-        names == null || names.isEmpty() ? Set.of() : Set.copyOf(List.of(names.split(","))));
+        call.queryFlag("encrypt"), Set.copyOf(call.queryList("encryptFields")));
   }
 }

@@ -21,7 +21,7 @@ record GetDocumentEndpoint() implements Endpoint {
 
   @Override
   public Response handle(HttpCall call) {
-    boolean isDeletedShown = "true".equals(call.query("show_deleted"));
+    boolean isDeletedShown = call.queryFlag("show_deleted");
     return Operations.inCollection(
         call,
         true,

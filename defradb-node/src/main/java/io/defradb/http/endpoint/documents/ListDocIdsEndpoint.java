@@ -37,7 +37,7 @@ record ListDocIdsEndpoint() implements Endpoint {
       if (collection.isEmpty()) {
         return Response.notFound();
       }
-      boolean isDeletedShown = "true".equals(call.query("show_deleted"));
+      boolean isDeletedShown = call.queryFlag("show_deleted");
       DocumentReader documents = held.transaction().documents(call.principal());
       StreamSource stream =
           call.documentStream(

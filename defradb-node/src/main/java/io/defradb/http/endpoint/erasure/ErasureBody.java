@@ -1,5 +1,6 @@
 package io.defradb.http.endpoint.erasure;
 
+import io.defradb.json.MemberCheck;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.db.erasure.ErasureOrder;
 import io.defradb.document.DocId;
@@ -18,6 +19,7 @@ record ErasureBody(JsonNode json) {
 
   /** Throws INVALID_ARGUMENT unless the body is an object with only the members of the shape. */
   static ErasureBody of(JsonNode json, JsonShape shape) {
+    MemberCheck.require(json, shape);
     List<String> fields = shape.names();
     if (!json.isObject()
         || !json.properties().stream().allMatch(it -> fields.contains(it.getKey()))) {

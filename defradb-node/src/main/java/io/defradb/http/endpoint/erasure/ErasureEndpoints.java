@@ -29,7 +29,8 @@ public final class ErasureEndpoints {
   private static final String TEXT = "{\"type\":\"string\"}";
   private static final JsonShape BY_IDS =
       JsonShape.of("selection").text("collection").texts("docIDs").requiring("collection");
-  private static final JsonShape SELECTION = BY_IDS.with("filter", JsonShape.OBJECT_OR_TEXT);
+  private static final JsonShape SELECTION =
+      BY_IDS.with("filter", JsonShape.OBJECT_OR_TEXT).selecting("filter");
 
   private final Erasures erasures;
   private final Semaphore running = new Semaphore(RUNNING_MAX);
@@ -44,10 +45,7 @@ public final class ErasureEndpoints {
             "without node access control, only programs on the node's machine may erase: run the"
                 + " command there, or start the node with --node-acp-enable true --identity FILE");
       }
-      if (call.hasTransaction()) {
-        throw new DefraException(
-            ErrorCode.UNSUPPORTED, "an erasure cannot be part of a transaction");
-      }
+      call.requireNoTransaction();
       return handler.apply(call);
     }
   }
@@ -72,7 +70,7 @@ public final class ErasureEndpoints {
             this::order),
         limited(
             operation(Method.GET, "/orders", "list", "List up to 100 orders, sorted by ID")
-                .query("after", "The last order of the previous page", TEXT)
+                .queryOrEmpty("after", "The last order of the previous page")
                 .answers("{\"type\":\"array\",\"items\":" + ErasureJson.STATUS + "}"),
             this::list),
         new Route(

@@ -29,7 +29,8 @@ final class CheckRoute {
           .with("labels", new JsonType.MapOf(JsonType.Simple.TEXT))
           .texts("collections")
           .flag("repair")
-          .integer("limit");
+          .integer("limit")
+          .selecting("members", "labels", "collections");
 
   private static final String SUMMARY =
       """

@@ -32,10 +32,7 @@ record FleetEndpoint(FleetRoute route, Fleet fleet) implements Endpoint {
               + " run the command there, or start the hub with --node-acp-enable true --identity"
               + " FILE");
     }
-    if (call.hasTransaction()) {
-      throw new DefraException(
-          ErrorCode.UNSUPPORTED, "operations of a fleet cannot be part of a transaction");
-    }
+    call.requireNoTransaction();
     return route.handler().handle(fleet, call);
   }
 }

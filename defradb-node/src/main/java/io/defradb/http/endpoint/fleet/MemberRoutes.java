@@ -31,7 +31,8 @@ final class MemberRoutes {
           .integer("lifetimeSeconds")
           .text("fromFleet")
           .flag("confirm")
-          .flag("strict");
+          .flag("strict")
+          .selecting("name", "role", "fromFleet");
   private static final JsonShape REVOCATION =
       JsonShape.of("http.revocationRequest")
           .text("name")
@@ -45,7 +46,8 @@ final class MemberRoutes {
           .with("labels", new JsonType.MapOf(JsonType.Simple.TEXT))
           .texts("removeLabels")
           .flag("confirm")
-          .flag("strict");
+          .flag("strict")
+          .selecting("role");
   private static final JsonShape ADMISSION = JsonShape.of("http.admissionRequest").text("name");
   private static final JsonShape JOIN = JsonShape.of("http.joinRequest").text("token");
   private static final String STRANDINGS =

@@ -1,5 +1,6 @@
 package io.defradb.http.endpoint.graphql;
 
+import io.defradb.json.MemberCheck;
 import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -13,7 +14,6 @@ import io.defradb.json.JsonMembers;
 import io.defradb.json.JsonShape;
 import io.defradb.v019.json.JsonBody;
 import java.util.HexFormat;
-import java.util.Map;
 
 /**
  * The HTTP endpoint {@code /api/v0/ccip}, which runs a hex-encoded GraphQL request from an Ethereum
@@ -53,7 +53,8 @@ record CcipEndpoint(GraphqlService service, Method method) implements Endpoint {
         method == Method.GET ? call.pathParameter("data") : call.bodyJson(SHAPE).text("data");
     JsonMembers request =
         JsonBody.DECODER.read(JsonBody.parse(decode(data)), GraphqlRequestParser.SHAPE);
-    var graphql = new GraphqlRequest(request.text("query"), "", Map.of());
+    MemberCheck.require(request.object(), GraphqlRequestParser.SHAPE);
+    GraphqlRequest graphql = GraphqlRequestParser.request(request);
     GraphqlService.Outcome outcome =
         service.run(call, new GraphqlCall(graphql, ResponseFormat.PLAIN, null));
     if (outcome instanceof GraphqlService.Outcome.Failed failed) {

@@ -1,5 +1,6 @@
 package io.defradb.http.endpoint.graphql;
 
+import io.defradb.json.JsonShape;
 import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
 import io.defradb.http.Endpoint;
@@ -13,11 +14,11 @@ import java.util.Map;
 
 /**
  * The HTTP endpoint {@code /api/v0/graphql} (GET or POST), which runs GraphQL queries, mutations
- * and subscriptions. Both methods read the {@code query} parameter first. The client chooses the
- * {@link ResponseFormat}.
+ * and subscriptions. Both methods take the request either from the URL or from the body. The client
+ * chooses the {@link ResponseFormat}.
  */
 record GraphqlEndpoint(GraphqlService service, Method method) implements Endpoint {
-  private static final String TEXT = "{\"type\":\"string\"}";
+
   private static final String ANSWER =
       "{\"type\":\"object\",\"properties\":{\"data\":{\"type\":\"object\",\"additionalProperties\":true,\"nullable\":true},"
           + "\"errors\":{\"type\":\"array\",\"items\":{\"type\":\"object\",\"properties\":"
@@ -31,23 +32,18 @@ record GraphqlEndpoint(GraphqlService service, Method method) implements Endpoin
   public Operation operation() {
     Operation operation =
         Operation.open(
-            method,
-            "/graphql",
-            method == Method.GET ? "graphql_get" : "graphql_post",
-            "graphql",
-            "Run a GraphQL request");
-    if (method == Method.GET) {
-      operation =
-          operation
-              .query("query", "The request", TEXT)
-              .query("operationName", "The operation to run", TEXT)
-              .query("variables", "The variables as a JSON object", TEXT)
-              .query("extensions", "A JSON object whose field after resumes a subscription", TEXT);
-    } else {
-      operation =
-          operation.jsonBody(GraphqlRequestParser.SHAPE.with("extensions", JsonType.Simple.OBJECT));
-    }
-    return operation.answers(ANSWER);
+                method,
+                "/graphql",
+                method == Method.GET ? "graphql_get" : "graphql_post",
+                "graphql",
+                "Run a GraphQL request")
+            .queryOrEmpty("query", "The request, instead of a body")
+            .queryOrEmpty("operationName", "The operation to run")
+            .queryOrEmpty("variables", "The variables as a JSON object")
+            .queryOrEmpty("extensions", "A JSON object whose field after resumes a subscription")
+            .answers(ANSWER);
+    JsonShape body = GraphqlRequestParser.SHAPE.with("extensions", JsonType.Simple.OBJECT);
+    return method == Method.GET ? operation.optionalBody(body) : operation.jsonBody(body);
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.defradb.http.endpoint.graphql;
 
+import io.defradb.error.ErrorCode;
+import java.util.Objects;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.defradb.error.DefraException;
@@ -15,15 +17,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Extracts the GraphQL query, operation name, variables and extensions from the URL parameters or
- * JSON body of an HTTP request. A non-empty {@code query} parameter takes precedence over the body,
- * on POST too.
+ * JSON body of an HTTP request. A request with parts in both is rejected.
  */
 final class GraphqlRequestParser {
   static final JsonShape SHAPE =
       JsonShape.of("http.GraphQLRequest")
           .text("query")
           .text("operationName")
-          .with("variables", Simple.OBJECT);
+          .with("variables", Simple.OBJECT)
+          .with("extensions", Simple.RAW);
 
   private static final String SSE_CLIENT_TYPE = "application/json; charset=utf-8";
   private static final List<String> FETCH_AGENTS = List.of("Bun/", "Deno/", "node-fetch");
@@ -34,15 +36,22 @@ final class GraphqlRequestParser {
   static GraphqlCall parse(HttpCall call) {
     ResponseFormat format = ResponseFormat.preferred(call.header("Accept"));
     String query = call.query("query");
+    String name = Objects.requireNonNullElse(call.query("operationName"), "");
     if (query != null && !query.isEmpty()) {
-      String name = call.query("operationName");
-      GraphqlRequest request =
-          request(query, name == null ? "" : name, object(call.query("variables")));
+      if (call.hasBody()) {
+        throw split();
+      }
+      GraphqlRequest request = request(query, name, object(call.query("variables")));
       return graphqlCall(call, request, format, extensions(call.query("extensions"), format));
     }
     JsonMembers body = call.bodyJson(SHAPE);
-    GraphqlRequest request =
-        request(body.text("query"), body.text("operationName"), checked(body.get("variables")));
+    GraphqlRequest request = request(body);
+    // Some clients repeat the name in the URL, for the logs of proxies.
+    if ((!name.isEmpty() && !name.equals(body.text("operationName")))
+        || !object(call.query("variables")).isEmpty()
+        || !object(call.query("extensions")).isEmpty()) {
+      throw split();
+    }
     JsonNode extensions = body.get("extensions");
     return graphqlCall(call, request, format, isStrict(format) ? checked(extensions) : extensions);
   }
@@ -93,6 +102,17 @@ final class GraphqlRequestParser {
     }
     String lastEvent = call.header("Last-Event-ID");
     return lastEvent == null || lastEvent.isEmpty() ? after.asText() : lastEvent;
+  }
+
+  private static DefraException split() {
+    return new DefraException(
+        ErrorCode.INVALID_ARGUMENT,
+        "give the GraphQL request either in the URL or in the body, not in both");
+  }
+
+  /** Returns the request in the members of a {@link #SHAPE}. */
+  static GraphqlRequest request(JsonMembers body) {
+    return request(body.text("query"), body.text("operationName"), checked(body.get("variables")));
   }
 
   private static GraphqlRequest request(String query, String operationName, JsonNode variables) {

@@ -41,6 +41,7 @@ record AddMarksEndpoint(FeedMarks marks) implements Endpoint {
 
   @Override
   public Response handle(HttpCall call) {
+    call.requireNoTransaction();
     JsonMembers body = call.bodyJson(SHAPE);
     Map<String, MarkHistory.Mark> added = body.map("marks", AddMarksEndpoint::mark);
     if (added.size() > MARKS_MAX) {

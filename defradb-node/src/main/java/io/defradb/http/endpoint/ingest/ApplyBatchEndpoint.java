@@ -94,7 +94,7 @@ final class ApplyBatchEndpoint implements Endpoint {
 
   @Override
   public Response handle(HttpCall call) {
-    if (call.header("x-defradb-tx") != null) {
+    if (call.hasTransaction()) {
       throw new DefraException(
           ErrorCode.INVALID_ARGUMENT, "ingest uses its own transaction: omit x-defradb-tx");
     }

@@ -95,9 +95,8 @@ final class BatchParser {
   private IngestBatch batch() throws IOException {
     json.nextToken();
     requireObject("body");
-    while (json.nextToken() == JsonToken.FIELD_NAME) {
-      String name = json.currentName();
-      json.nextToken();
+    var members = new MemberNames(json);
+    for (String name = members.next(); name != null; name = members.next()) {
       switch (name) {
         case "position" -> partition = partition();
         case "adopt" -> isAdopting = bool(name);
@@ -131,9 +130,8 @@ final class BatchParser {
     requireObject("fence");
     Long seq = null;
     String time = null;
-    while (json.nextToken() == JsonToken.FIELD_NAME) {
-      String name = json.currentName();
-      json.nextToken();
+    var members = new MemberNames(json);
+    for (String name = members.next(); name != null; name = members.next()) {
       switch (name) {
         case "seq" -> seq = number(name);
         case "time" -> time = text(name);
@@ -152,9 +150,8 @@ final class BatchParser {
     requireObject("position");
     Map<String, String> texts = new HashMap<>();
     Integer number = null;
-    while (json.nextToken() == JsonToken.FIELD_NAME) {
-      String name = json.currentName();
-      json.nextToken();
+    var members = new MemberNames(json);
+    for (String name = members.next(); name != null; name = members.next()) {
       switch (name) {
         case "sink", "clusterId", "topic", "topicId" -> texts.put(name, text(name));
         case "partition" -> {
@@ -209,9 +206,8 @@ final class BatchParser {
     SourceRow row = SourceRow.UNKNOWN;
     String recordId = "";
     Long time = null;
-    while (json.nextToken() == JsonToken.FIELD_NAME) {
-      String name = json.currentName();
-      json.nextToken();
+    var members = new MemberNames(json);
+    for (String name = members.next(); name != null; name = members.next()) {
       switch (name) {
         case "op" -> kind = kind();
         case "collection" -> collection = text(name);
@@ -223,7 +219,7 @@ final class BatchParser {
         case "increments" -> increments = object(name);
         case "relations" -> relations = objects(name);
         case "encrypt" -> isEncrypted = bool(name);
-        case "encryptFields" -> encryptedFields = texts(name);
+        case "encryptFields" -> encryptedFields = someTexts(name);
         case "row" -> row = row();
         case "recordId" -> recordId = text(name);
         case "time" -> time = number(name);
@@ -262,9 +258,8 @@ final class BatchParser {
     boolean isDeletingFormer = false;
     Bytes nextKey = null;
     long position = 0;
-    while (json.nextToken() == JsonToken.FIELD_NAME) {
-      String name = json.currentName();
-      json.nextToken();
+    var members = new MemberNames(json);
+    for (String name = members.next(); name != null; name = members.next()) {
       switch (name) {
         case "keyFormat" -> keyFormat = text(name);
         case "owner" -> owner = text(name);
@@ -383,6 +378,14 @@ final class BatchParser {
     Set<String> texts = new LinkedHashSet<>();
     while (json.nextToken() != JsonToken.END_ARRAY) {
       texts.add(text(name));
+    }
+    return texts;
+  }
+
+  private Set<String> someTexts(String name) throws IOException {
+    Set<String> texts = texts(name);
+    if (texts.isEmpty()) {
+      throw invalid("field is empty", "Name", name);
     }
     return texts;
   }

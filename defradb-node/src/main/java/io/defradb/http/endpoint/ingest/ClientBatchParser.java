@@ -52,9 +52,8 @@ final class ClientBatchParser {
     List<ClientBatch.Write> writes = List.of();
     json.nextToken();
     require(JsonToken.START_OBJECT, "body");
-    while (json.nextToken() == JsonToken.FIELD_NAME) {
-      String name = json.currentName();
-      json.nextToken();
+    var members = new MemberNames(json);
+    for (String name = members.next(); name != null; name = members.next()) {
       switch (name) {
         case "client" -> client = require(JsonToken.VALUE_STRING, name).getText();
         case "batch" -> number = require(JsonToken.VALUE_NUMBER_INT, name).getLongValue();
@@ -85,9 +84,8 @@ final class ClientBatchParser {
     require(JsonToken.START_OBJECT, "operation");
     Map<String, String> texts = new HashMap<>();
     Map<String, Bytes> objects = new HashMap<>();
-    while (json.nextToken() == JsonToken.FIELD_NAME) {
-      String name = json.currentName();
-      json.nextToken();
+    var members = new MemberNames(json);
+    for (String name = members.next(); name != null; name = members.next()) {
       switch (name) {
         case "op", "collection", "docID" ->
             texts.put(name, require(JsonToken.VALUE_STRING, name).getText());

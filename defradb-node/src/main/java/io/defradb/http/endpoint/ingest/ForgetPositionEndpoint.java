@@ -40,6 +40,7 @@ final class ForgetPositionEndpoint implements Endpoint {
 
   @Override
   public Response handle(HttpCall call) {
+    call.requireNoTransaction();
     ingest.forget(required(call, "sink"), required(call, "topic"), partition(call));
     return Response.empty();
   }
@@ -56,7 +57,7 @@ final class ForgetPositionEndpoint implements Endpoint {
 
   private static String required(HttpCall call, String name) {
     String text = call.query(name);
-    if (text == null || text.isEmpty()) {
+    if (text == null) {
       throw new DefraException(ErrorCode.INVALID_ARGUMENT, "field is missing", "Name", name);
     }
     return text;

@@ -53,6 +53,7 @@ final class MovePositionEndpoint implements Endpoint {
 
   @Override
   public Response handle(HttpCall call) {
+    call.requireNoTransaction();
     JsonMembers body = call.bodyJson(SHAPE);
     if (body.text("sink").isEmpty()
         || body.text("topic").isEmpty()

@@ -1,5 +1,6 @@
 package io.defradb.http.endpoint.lens;
 
+import java.util.Objects;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.db.Transaction;
 import io.defradb.document.JsonWriter;
@@ -30,7 +31,8 @@ final class MigrateEndpoint implements Endpoint {
   private static final JsonShape SHAPE =
       JsonShape.of("http.migrateRequest")
           .text("CollectionID")
-          .with("Data", new ListOf(Simple.OBJECT));
+          .with("Data", new ListOf(Simple.OBJECT))
+          .selecting("CollectionID");
 
   private final Lenses lenses;
   private final boolean isDown;
@@ -55,7 +57,8 @@ final class MigrateEndpoint implements Endpoint {
   @Override
   public Response handle(HttpCall call) {
     JsonMembers body = call.bodyJson(SHAPE);
-    String versionId = body.text("CollectionID");
+    String versionId =
+        Objects.requireNonNullElse(body.textOrNull("CollectionID"), call.pathParameter("version"));
     Iterator<JsonNode> data = body.get("Data").iterator();
     ItemSource given =
         () -> data.hasNext() ? data.next().toString().getBytes(StandardCharsets.UTF_8) : null;

@@ -26,6 +26,7 @@ final class ReloadLensesEndpoint implements Endpoint {
 
   @Override
   public Response handle(HttpCall call) {
+    call.requireNoTransaction();
     lenses.reload();
     return Response.empty();
   }

@@ -22,7 +22,8 @@ final class SetMigrationEndpoint implements Endpoint {
       JsonShape.of("client.LensConfig")
           .text("SourceSchemaVersionID")
           .text("DestinationSchemaVersionID")
-          .objects("Lenses", LensShapes.MODULE);
+          .objects("Lenses", LensShapes.MODULE)
+          .object("Lens", LensShapes.LENS);
 
   private final CollectionEditor editor;
   private final Lenses lenses;

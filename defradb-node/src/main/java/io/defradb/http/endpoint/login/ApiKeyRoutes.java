@@ -33,7 +33,12 @@ import java.util.Set;
 record ApiKeyRoutes(Logins logins, InstantSource clock, SecureRandom random) {
   private static final Duration LIFETIME_MAX = Duration.ofDays(36_500);
   private static final JsonShape SHAPE =
-      JsonShape.of("apiKey").text("name").texts("roles").text("expiresIn").flag("inherit");
+      JsonShape.of("apiKey")
+          .text("name")
+          .texts("roles")
+          .text("expiresIn")
+          .flag("inherit")
+          .selecting("expiresIn");
 
   List<Endpoint> all() {
     String key =

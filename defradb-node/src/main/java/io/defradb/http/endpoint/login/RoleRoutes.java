@@ -143,15 +143,17 @@ record RoleRoutes(Logins logins) {
   private JsonWriter revoke(String role, String principal, LoginStore store, NodeAccess node) {
     boolean isChanged = store.withdraw(role, principal);
     List<String> warnings = new ArrayList<>();
-    if (store.role(role) == null) {
-      warnings.add("no role has this name");
-    } else if (logins.carriesRoles(principal)) {
+    if (store.role(role) == null && !isChanged) {
+      throw new DefraException(ErrorCode.KEY_NOT_FOUND, "no role has this name", "Name", role);
+    }
+    if (store.role(role) != null && logins.carriesRoles(principal)) {
       isChanged |= store.block(role, principal);
       warnings.add(
           "this node ignores the role in the principal's OIDC tokens until you grant it again");
     } else if (!isChanged) {
-      warnings.add(
-          "the role was not granted to this principal: check its spelling in the list of roles");
+      throw new DefraException(
+          ErrorCode.KEY_NOT_FOUND,
+          "the role was not granted to this principal: check its spelling, and the grants to *, in the list of roles");
     }
     if (store.rolesOf(principal, Set.of()).contains(role)) {
       warnings.add("the principal still has the role, because it is granted to *");

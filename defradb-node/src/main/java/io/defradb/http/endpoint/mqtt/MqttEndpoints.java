@@ -69,10 +69,7 @@ public final class MqttEndpoints {
       implements Endpoint {
     @Override
     public Response handle(HttpCall call) {
-      if (call.hasTransaction()) {
-        throw new DefraException(
-            ErrorCode.UNSUPPORTED, "this operation cannot be part of a transaction");
-      }
+      call.requireNoTransaction();
       return Response.json(handler.apply(call));
     }
   }

@@ -1,5 +1,6 @@
 package io.defradb.http.endpoint.node;
 
+import io.defradb.http.Method;
 import io.defradb.acp.NodeAccess.Permission;
 import io.defradb.document.JsonWriter;
 import io.defradb.http.Endpoint;
@@ -108,7 +109,7 @@ record ApiDescriptionEndpoint(List<Operation> described) implements Endpoint {
       json.endArray();
     }
     Operation.Body body = operation.body();
-    if (body != null) {
+    if (body != null && operation.method() != Method.GET) {
       json.name("requestBody").beginObject().name("required").bool(body.isRequired());
       if (body.contentType().equals(Operation.TEXT)) { // some generators know no text bodies
         raw(json.name("content"), TEXT_OR_BYTES);

@@ -31,7 +31,7 @@ record HealthCheckEndpoint(NodeControl node) implements Endpoint {
       return unhealthy(ErrorCode.BUSY);
     }
     return node.storeFailure()
-        .filter(code -> code != ErrorCode.STORAGE_FULL || !call.lenientFlag(ALLOW_FULL))
+        .filter(code -> code != ErrorCode.STORAGE_FULL || !call.queryFlag(ALLOW_FULL))
         .map(HealthCheckEndpoint::unhealthy)
         .orElseGet(() -> Response.json(new JsonWriter().string("Healthy")));
   }

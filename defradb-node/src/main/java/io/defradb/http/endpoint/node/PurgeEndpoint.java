@@ -26,6 +26,7 @@ record PurgeEndpoint(NodeControl node) implements Endpoint {
 
   @Override
   public Response handle(HttpCall call) {
+    call.requireNoTransaction();
     if (!node.isDevelopment()) {
       return Response.json(
           400, new JsonWriter().string("cannot purge database when development mode is disabled"));

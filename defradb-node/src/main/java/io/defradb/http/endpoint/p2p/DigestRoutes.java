@@ -12,7 +12,6 @@ import io.defradb.replication.CheckReport;
 import io.defradb.replication.CollectionDigest;
 import io.defradb.replication.DocumentDifference;
 import io.defradb.replication.Replication;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -72,9 +71,7 @@ final class DigestRoutes {
   }
 
   private static Response digest(Replication replication, HttpCall call) {
-    String names = call.query("collections");
-    List<String> collections =
-        names == null || names.isEmpty() ? List.of() : Arrays.asList(names.split(",", -1));
+    List<String> collections = call.queryList("collections");
     return new Response.Async(replication.digest(collections).thenApply(DigestRoutes::digests));
   }
 

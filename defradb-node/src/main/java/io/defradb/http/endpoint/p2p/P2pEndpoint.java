@@ -1,5 +1,6 @@
 package io.defradb.http.endpoint.p2p;
 
+import io.defradb.http.Method;
 import io.defradb.http.Endpoint;
 import io.defradb.http.HttpCall;
 import io.defradb.http.Operation;
@@ -18,6 +19,9 @@ record P2pEndpoint(P2pRoute route, Replication replication) implements Endpoint 
 
   @Override
   public Response handle(HttpCall call) {
+    if (operation().method() != Method.GET) {
+      call.requireNoTransaction();
+    }
     return route.handler().answer(replication, call);
   }
 }

@@ -17,7 +17,7 @@ import java.util.List;
  * endpoints below {@code /api/v0/p2p}.
  */
 public final class PeerJson {
-  private static final JsonShape PEER = JsonShape.of("peer.addrInfoJson").text("ID").texts("Addrs");
+  public static final JsonShape PEER = JsonShape.of("peer.addrInfoJson").text("ID").texts("Addrs");
 
   public static final String INFO =
       "{\"type\":\"object\",\"properties\":{\"ID\":{\"type\":\"string\"},\"Addrs\":"

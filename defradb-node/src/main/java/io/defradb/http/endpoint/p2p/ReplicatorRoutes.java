@@ -24,12 +24,16 @@ import java.util.Map;
  */
 final class ReplicatorRoutes {
   private static final String PATH = "/p2p/replicators";
-  private static final JsonShape SHAPE =
+
+  /** The clients of the Go node send null or an empty list for all collections. */
+  private static final JsonShape TARGET =
       PeerJson.withPeer(JsonShape.of("http.ReplicatorParams"))
           .texts("Collections")
           .texts("DocIDs")
-          .flag("Trusted")
-          .with("Filter", new MapOf(Simple.OBJECT));
+          .selecting("DocIDs");
+
+  private static final JsonShape SHAPE =
+      TARGET.flag("Trusted").with("Filter", new MapOf(Simple.OBJECT)).selecting("DocIDs", "Filter");
   private static final String LIST =
       "{\"type\":\"array\",\"items\":{\"type\":\"object\",\"properties\":{\"Info\":"
           + PeerJson.INFO
@@ -57,11 +61,11 @@ final class ReplicatorRoutes {
                         .thenApply(done -> Response.empty()))),
         new P2pRoute(
             P2pEndpoints.api(Method.DELETE, PATH, "peer_replicator_delete", "Remove a replicator")
-                .jsonBody(SHAPE),
+                .jsonBody(TARGET),
             (replication, call) ->
                 new Response.Async(
                     replication
-                        .deleteReplicator(target(call))
+                        .deleteReplicator(target(call.bodyJson(TARGET)))
                         .thenApply(done -> Response.empty()))));
   }
 
@@ -70,7 +74,7 @@ final class ReplicatorRoutes {
    * request without {@code Trusted} keeps the stored flag, and can name any peer by an address.
    */
   private static ReplicatorTarget checkedTarget(Replication replication, HttpCall call) {
-    ReplicatorTarget target = target(call);
+    ReplicatorTarget target = target(call.bodyJson(SHAPE));
     Boolean trusted = target.trusted();
     if (trusted == null
         ? replication.replicators().stream().anyMatch(Replicator::isTrusted)
@@ -84,8 +88,7 @@ final class ReplicatorRoutes {
     return target;
   }
 
-  private static ReplicatorTarget target(HttpCall call) {
-    JsonMembers body = call.bodyJson(SHAPE);
+  private static ReplicatorTarget target(JsonMembers body) {
     return new ReplicatorTarget(
         PeerJson.peer(body),
         body.texts("Collections"),
@@ -97,8 +100,7 @@ final class ReplicatorRoutes {
   private static Map<String, String> filters(JsonNode byCollection) {
     var filters = new HashMap<String, String>();
     for (Map.Entry<String, JsonNode> filter : byCollection.properties()) {
-      filters.put(
-          filter.getKey(), filter.getValue().isNull() ? "{}" : filter.getValue().toString());
+      filters.put(filter.getKey(), filter.getValue().toString());
     }
     return filters;
   }

@@ -32,7 +32,8 @@ final class SyncRoute {
           .text("collectionName")
           .texts("docIDs")
           .text("timeout")
-          .with("filter", JsonType.Simple.RAW);
+          .with("filter", JsonType.Simple.RAW)
+          .selecting("filter");
 
   private static final Duration FILTER_TIMEOUT = Duration.ofMinutes(10);
 
@@ -56,6 +57,9 @@ final class SyncRoute {
     Duration timeout = text.isEmpty() ? null : DurationText.parse(text);
     if (body.isSet("filter")) {
       return syncMatching(replication, body, timeout == null ? FILTER_TIMEOUT : timeout);
+    }
+    if (body.texts("docIDs").isEmpty()) {
+      throw new DefraException(ErrorCode.INVALID_ARGUMENT, "give DocIDs or a filter");
     }
     CompletionStage<Void> fetched;
     try {

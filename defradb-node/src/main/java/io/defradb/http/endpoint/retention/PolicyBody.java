@@ -1,5 +1,9 @@
 package io.defradb.http.endpoint.retention;
 
+import io.defradb.http.endpoint.p2p.PeerJson;
+import io.defradb.json.JsonShape;
+import io.defradb.json.MemberCheck;
+import io.defradb.text.NearestName;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.retention.policy.PolicyJson;
@@ -10,7 +14,6 @@ import io.defradb.json.JsonMembers;
 import io.defradb.replication.PeerInfo;
 import io.defradb.replication.Replication;
 import io.defradb.replication.Replicator;
-import io.defradb.text.Quotation;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -22,18 +25,19 @@ import org.jspecify.annotations.Nullable;
 final class PolicyBody {
   private static final String PEER_ID = "/p2p/";
 
+  private static final JsonShape SHAPE =
+      PolicyJson.SHAPE.selecting(
+          "evictAfter", "filter", "maxSize", "keepHistory", "confirmations", "connector");
+
   private PolicyBody() {}
 
   static RetentionPolicy read(JsonNode body, @Nullable Replication replication) {
     for (Map.Entry<String, JsonNode> field : body.properties()) {
-      if (!PolicyJson.FIELDS.contains(field.getKey())) {
-        throw invalid(
-            "unknown field "
-                + Quotation.of(field.getKey())
-                + "; use "
-                + String.join(", ", PolicyJson.FIELDS));
+      if (!PolicyJson.FIELDS.contains(field.getKey())) { // these names are case-sensitive
+        throw invalid(NearestName.unknown("field", "", field.getKey(), PolicyJson.FIELDS));
       }
     }
+    MemberCheck.require(body, SHAPE);
     if (body.hasNonNull("keepers") && !body.get("keepers").isArray()) {
       throw invalid("keepers must be an array");
     }
@@ -50,6 +54,7 @@ final class PolicyBody {
 
   private static PeerInfo peer(JsonNode keeper) {
     if (keeper.isObject()) {
+      MemberCheck.require(keeper, PeerJson.PEER);
       var info = new JsonMembers(keeper);
       return new PeerInfo(info.text("ID"), info.texts("Addrs"));
     }

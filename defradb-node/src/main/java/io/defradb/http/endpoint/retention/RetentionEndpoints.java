@@ -39,10 +39,7 @@ public final class RetentionEndpoints {
       implements Endpoint {
     @Override
     public Response handle(HttpCall call) {
-      if (call.hasTransaction()) {
-        throw new DefraException(
-            ErrorCode.UNSUPPORTED, "this operation cannot be part of a transaction");
-      }
+      call.requireNoTransaction();
       return handler.apply(call);
     }
   }

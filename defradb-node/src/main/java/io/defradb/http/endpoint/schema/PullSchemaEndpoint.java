@@ -37,7 +37,8 @@ record PullSchemaEndpoint(SchemaImport schemaImport, @Nullable Replication repli
               "Definitions",
               new ListOf(new JsonType.Described(SharedSchema.COLLECTION_DEFINITION.one())))
           .texts("Collections")
-          .flag("MoveDocuments");
+          .flag("MoveDocuments")
+          .selecting("Collections");
 
   @Override
   public Operation operation() {
@@ -61,10 +62,7 @@ record PullSchemaEndpoint(SchemaImport schemaImport, @Nullable Replication repli
 
   @Override
   public Response handle(HttpCall call) {
-    if (call.hasTransaction()) {
-      throw new DefraException(
-          ErrorCode.INVALID_ARGUMENT, "a pull has a transaction of its own: name none");
-    }
+    call.requireNoTransaction();
     JsonMembers body = call.bodyJson(BODY);
     if (body.isSet("Info") == body.isSet("Definitions")) {
       throw new DefraException(ErrorCode.INVALID_ARGUMENT, "give either Info or Definitions");

@@ -2,8 +2,6 @@ package io.defradb.http.endpoint.store;
 
 import io.defradb.acp.NodeAccess.Permission;
 import io.defradb.document.JsonWriter;
-import io.defradb.error.DefraException;
-import io.defradb.error.ErrorCode;
 import io.defradb.http.Endpoint;
 import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
@@ -32,10 +30,7 @@ public final class StoreEndpoints {
       implements Endpoint {
     @Override
     public Response handle(HttpCall call) {
-      if (call.hasTransaction()) {
-        throw new DefraException(
-            ErrorCode.UNSUPPORTED, "this operation cannot be part of a transaction");
-      }
+      call.requireNoTransaction();
       return handler.apply(call);
     }
   }

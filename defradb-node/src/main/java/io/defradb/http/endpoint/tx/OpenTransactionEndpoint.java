@@ -24,7 +24,7 @@ record OpenTransactionEndpoint(TransactionSessions sessions, String path, String
 
   @Override
   public Response handle(HttpCall call) {
-    long opened = sessions.open(call.lenientFlag("read_only"), call.quota()).id();
+    long opened = sessions.open(call.queryFlag("read_only"), call.quota()).id();
     return Response.json(new JsonWriter().beginObject().name("id").number(opened).endObject());
   }
 }

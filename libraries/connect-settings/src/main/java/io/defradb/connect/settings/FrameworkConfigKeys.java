@@ -1,5 +1,6 @@
 package io.defradb.connect.settings;
 
+import io.defradb.text.NearestName;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -31,7 +31,11 @@ final class MappedCollection<T> extends MappedQuery<T> implements TypedCollectio
   private final ObjectSaver<T> saver;
 
   MappedCollection(DocumentStore store, ObjectLoader<T> loader) {
-    super(store, loader, new QueryPlan<>(List.of(), List.of(), Set.of(), 0, QueryPlan.UNLIMITED));
+    super(
+        store,
+        loader,
+        new QueryPlan<>(List.of(), List.of(), Set.of(), 0, QueryPlan.UNLIMITED),
+        false);
     this.saver = new ObjectSaver<>(loader);
   }
 

@@ -1,5 +1,6 @@
 package io.defradb.objects.collection;
 
+import java.util.Objects;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -22,8 +23,11 @@ class MappedQuery<T> implements Query<T> {
   final ObjectLoader<T> loader;
   final ClassMapping<T> mapping;
   private final QueryPlan<T> plan;
+  private final boolean skipsUnreadable;
 
-  MappedQuery(DocumentStore store, ObjectLoader<T> loader, QueryPlan<T> plan) {
+  MappedQuery(
+      DocumentStore store, ObjectLoader<T> loader, QueryPlan<T> plan, boolean skipsUnreadable) {
+    this.skipsUnreadable = skipsUnreadable;
     this.store = store;
     this.loader = loader;
     this.mapping = loader.mapping;
@@ -31,11 +35,26 @@ class MappedQuery<T> implements Query<T> {
   }
 
   private MappedQuery<T> with(QueryPlan<T> changed) {
-    return new MappedQuery<>(store, loader, changed);
+    return new MappedQuery<>(store, loader, changed, skipsUnreadable);
+  }
+
+  @Override
+  public Query<T> skipUnreadable() {
+    return new MappedQuery<>(store, loader, plan, true);
+  }
+
+  /** Returns what a run does with an unreadable document: it fails, unless it is to skip it. */
+  private Consumer<DefraException> unreadableTo(Consumer<DefraException> onSkipped) {
+    return skipsUnreadable
+        ? onSkipped
+        : unreadable -> {
+          throw unreadable;
+        };
   }
 
   @Override
   public Query<T> where(Filter<T> filter) {
+    Objects.requireNonNull(filter, "filter");
     return with(
         plan.withConditions(
             Stream.concat(plan.conditions().stream(), Condition.allOf(loader, filter).stream())));
@@ -78,7 +97,7 @@ class MappedQuery<T> implements Query<T> {
   @Override
   public List<DefraException> unreadable() {
     List<DefraException> failures = new ArrayList<>();
-    with(plan.withPage(0, QueryPlan.UNLIMITED)).results(failures::add);
+    new QueryRun<>(store, loader, plan.withPage(0, QueryPlan.UNLIMITED)).results(failures::add);
     return failures;
   }
 
@@ -106,13 +125,13 @@ class MappedQuery<T> implements Query<T> {
     return first.map(property::get);
   }
 
-  List<Loaded<T>> results(Consumer<DefraException> onUnreadable) {
-    return new QueryRun<>(store, loader, plan).results(onUnreadable);
+  List<Loaded<T>> results(Consumer<DefraException> onSkipped) {
+    return new QueryRun<>(store, loader, plan).results(unreadableTo(onSkipped));
   }
 
   @Override
   public long count() {
-    return new QueryRun<>(store, loader, plan).count();
+    return new QueryRun<>(store, loader, plan).count(unreadableTo(logged -> {}));
   }
 
   @Override
@@ -120,7 +139,8 @@ class MappedQuery<T> implements Query<T> {
     return Retries.transact(
         store,
         transaction -> {
-          List<Loaded<T>> found = new QueryRun<>(transaction, loader, plan).results(logged -> {});
+          List<Loaded<T>> found =
+              new QueryRun<>(transaction, loader, plan).results(unreadableTo(logged -> {}));
           found.forEach(result -> transaction.delete(mapping.name(), result.row().docId()));
           return found.size();
         });

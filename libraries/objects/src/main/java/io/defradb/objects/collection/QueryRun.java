@@ -71,7 +71,7 @@ final class QueryRun<T> {
 
   List<Loaded<T>> results(Consumer<DefraException> onUnreadable) {
     if (plan.limit() == 0) {
-      return List.of(); // the database would read 0 as no limit
+      return List.of();
     }
     boolean isSorted =
         plan.order().stream().allMatch(SortKey::isStoredInOrder)
@@ -134,9 +134,9 @@ final class QueryRun<T> {
         .orElse(0);
   }
 
-  long count() {
+  long count(Consumer<DefraException> onUnreadable) {
     if (!plan.isFilteredByDatabase()) {
-      return results(logged -> {}).size();
+      return results(onUnreadable).size();
     }
     String request =
         "query($filter: %1$sFilterArg) { _count(%1$s: {filter: $filter}) }"

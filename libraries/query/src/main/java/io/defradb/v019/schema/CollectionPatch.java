@@ -1,5 +1,6 @@
 package io.defradb.v019.schema;
 
+import io.defradb.json.MemberCheck;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -55,8 +56,10 @@ public final class CollectionPatch {
     Map<String, CollectionDescription> descriptions = new LinkedHashMap<>();
     document
         .properties()
-        .forEach(
-            member -> descriptions.put(member.getKey(), CollectionJson.read(member.getValue())));
+        .forEach(member -> {
+          descriptions.put(member.getKey(), CollectionJson.read(member.getValue()));
+          MemberCheck.require(member.getValue(), Shapes.COLLECTION);
+        });
     return descriptions;
   }
 }

@@ -1,4 +1,4 @@
-package io.defradb.connect.settings;
+package io.defradb.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
