@@ -51,6 +51,11 @@ public interface DocumentAccess extends PolicyCheck {
    */
   void registerCreated(Principal principal, CollectionVersion collection, DocId docId);
 
+  /** Returns whether a new document of a collection with a policy may be without an owner. */
+  default PublicDocuments publicDocuments() {
+    return PublicDocuments.REJECTED;
+  }
+
   /**
    * Adds a policy, in YAML or JSON.
    *

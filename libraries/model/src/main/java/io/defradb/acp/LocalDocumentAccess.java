@@ -146,6 +146,11 @@ final class LocalDocumentAccess implements DocumentAccess {
   }
 
   @Override
+  public PublicDocuments publicDocuments() {
+    return publicDocuments;
+  }
+
+  @Override
   public String addPolicy(Principal creator, String text) {
     requireAvailable();
     AccessRequests.requirePolicy(creator, text);

@@ -6,8 +6,9 @@ import io.defradb.schema.CollectionVersion;
 
 /**
  * Whether a caller without an identity may create documents of a type with a policy. Such a
- * document has no owner, so everybody can read, update and delete it. Stored documents and the
- * commits of peers are not affected.
+ * document has no owner, so everybody can read, update and delete it. It also decides whether the
+ * document of a peer that states no rights, such as a Go node, is public or closed. Stored
+ * documents are not affected.
  */
 public enum PublicDocuments {
   REJECTED,

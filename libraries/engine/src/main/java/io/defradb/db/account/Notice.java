@@ -273,7 +273,7 @@ public enum Notice {
   RIGHTS_CLOSED(
       Severity.NOTE,
       End.DAY,
-      "Received documents without their rights. They are closed until these arrive."),
+      "Received documents without their rights. They are closed until these arrive. A Go node sends no rights: let the owner fetch its documents first, or start this node with `--allow-public-documents` before they arrive."),
   RIGHTS_DEFERRED(
       Severity.NOTE,
       End.DAY,

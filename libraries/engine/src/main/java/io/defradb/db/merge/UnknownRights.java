@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A document that a peer has delivered without its rights.
  *
- * @param isClosed true: the peer protects it, so no user sees it until its rights arrive; false:
- *     the peer has stated nothing, so it is public on this node
+ * @param isClosed true: no user sees it until its rights arrive; false: the peer has stated
+ *     nothing, and this node has allowed public documents
  * @param peerId the peer that has delivered it first
  */
 public record UnknownRights(DocId docId, boolean isClosed, String peerId) {

@@ -3,6 +3,7 @@ package io.defradb.db.txn;
 import io.defradb.acp.CollectionRights;
 import io.defradb.acp.DocumentAccess;
 import io.defradb.acp.Principal;
+import io.defradb.acp.PublicDocuments;
 import io.defradb.document.DocId;
 import io.defradb.schema.CollectionVersion;
 import java.util.Map;
@@ -62,6 +63,11 @@ record LoggedAccess(DocumentAccess access, Log log, Runnable changed) implements
   @Override
   public void requireAvailable() {
     access.requireAvailable();
+  }
+
+  @Override
+  public PublicDocuments publicDocuments() {
+    return access.publicDocuments();
   }
 
   @Override

@@ -104,7 +104,12 @@ public final class Replica {
    *
    * @param text in YAML or JSON; its ID depends on text and author
    */
-  public record Protection(Principal author, String text) {}
+  public record Protection(Principal author, String text, PublicDocuments publicDocuments) {
+    /** Creates a protection that allows public documents, with which tests mix protected ones. */
+    public Protection(Principal author, String text) {
+      this(author, text, PublicDocuments.ALLOWED);
+    }
+  }
 
   /** Creates a database, with access control if there is a {@code protection}. */
   public Replica(
@@ -122,7 +127,8 @@ public final class Replica {
             random,
             protection == null
                 ? AccessControl.OPEN
-                : new LocalAccessControl(true, PublicDocuments.ALLOWED, clock, new PolicyText()),
+                : new LocalAccessControl(
+                    true, protection.publicDocuments(), clock, new PolicyText()),
             clock);
     this.database = StoreDatabase.open(store, DatabaseOptions.of(Durability.OS, settings), events);
     if (!hasCollections()) {

@@ -13,10 +13,12 @@ import io.defradb.acp.DocumentAccess.Relationship;
 import io.defradb.acp.DocumentRights;
 import io.defradb.acp.LostReaders;
 import io.defradb.acp.Principal;
+import io.defradb.acp.PublicDocuments;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.Transaction;
 import io.defradb.db.merge.MergeRequest;
 import io.defradb.db.merge.PolicyMerges;
+import io.defradb.db.merge.Replica;
 import io.defradb.db.merge.UnknownRights;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.transport.memory.MemoryNetwork;
@@ -70,12 +72,16 @@ class ProtectedCopiesTest {
   }
 
   private SimulatedNode node(String name) {
+    return node(name, ProtectedNotes.PROTECTION);
+  }
+
+  private SimulatedNode node(String name, Replica.Protection protection) {
     var node =
         new SimulatedNode(
             network,
             name,
             ProtectedNotes.SDL,
-            ProtectedNotes.PROTECTION,
+            protection,
             List.of(),
             false,
             Proof.SIGNED,
@@ -657,6 +663,28 @@ class ProtectedCopiesTest {
     assertThat(shows(reader, BOB, note)).isTrue();
     assertThat(shows(reader, OWNER, note)).isEqualTo(did.isEmpty());
     assertThat(shows(reader, ANONYMOUS, note)).isEqualTo(did.isEmpty());
+  }
+
+  @Test
+  void givenASenderThatStatesNoRights_whenPublicDocumentsAreNotAllowed_thenTheCopyIsClosed() {
+    SimulatedNode strict =
+        node(
+            "strict",
+            new Replica.Protection(
+                OWNER, ProtectedNotes.PROTECTION.text(), PublicDocuments.REJECTED));
+    home.host().removeHandler(RightsExchange.PROTOCOL);
+    DocId note = share(strict);
+    push(home, strict);
+
+    home.replica().update(OWNER, COLLECTION, note, "{\"text\":\"changed\"}");
+    run(30);
+
+    assertThat(head(strict, note)).isEqualTo(head(home, note));
+    assertThat(shows(strict, ANONYMOUS, note)).isFalse();
+    assertThat(shows(strict, EVE, note)).isFalse();
+    assertThat(shows(strict, Principal.NODE, note)).isTrue();
+    assertThat(unknownRights(strict))
+        .containsExactly(new UnknownRights(note, true, home.id().toString()));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.defradb.replication.protocol.rights;
 
+import io.defradb.acp.PublicDocuments;
 import io.defradb.acp.DocumentRights;
 import io.defradb.acp.RightsStore;
 import io.defradb.db.MergeOutcome;
@@ -204,7 +205,12 @@ final class DeliveredRights implements SenderRights {
           && UnknownRights.needsSender(transaction, first, docId)) {
         throw busy();
       }
-      services.warnings.warn(Notice.RIGHTS_PUBLIC, request.peerId(), collection, docId, () -> true);
+      boolean isPublic = transaction.access().publicDocuments() == PublicDocuments.ALLOWED;
+      if (!isPublic) {
+        rights.close(docId);
+      }
+      Notice notice = isPublic ? Notice.RIGHTS_PUBLIC : Notice.RIGHTS_CLOSED;
+      services.warnings.warn(notice, request.peerId(), collection, docId, () -> true);
     } else if (!isWaiting) {
       transaction
           .rights()
