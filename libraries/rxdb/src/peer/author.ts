@@ -44,12 +44,19 @@ export class Author {
    * @param content the values from which the DocID was derived
    * @param given the values without defaults. Its counters are increments
    */
-  async create(state: DocumentState, values: Encoded, content: Encoded, given: Encoded): Promise<void> {
+  async create(
+    state: DocumentState,
+    values: Encoded,
+    content: Encoded,
+    given: Encoded,
+  ): Promise<void> {
     if (this.type.key.length === 0) {
       return this.commit(state, values, { signs: "fields", nonce: 0n });
     }
     const rest = new Map([...values].filter(([name, data]) => !content.has(name) && !isNull(data)));
-    const initial = new Map([...rest].filter(([name, data]) => !given.has(name) && this.isIncrement(name, data)));
+    const initial = new Map(
+      [...rest].filter(([name, data]) => !given.has(name) && this.isIncrement(name, data)),
+    );
     if (initial.size > 0) {
       // The defaults of counters count once, because these two commits are equal on every peer.
       const digest = sha256(contentOf(this.type, initial));

@@ -3,7 +3,14 @@ import type { Block } from "./block.js";
 import { compareBytes } from "./bytes.js";
 import { InvalidCommitError, UnsupportedError } from "./errors.js";
 import { type FieldType, Kind, type Type } from "./type.js";
-import { decodeValue, deriveDocID, deriveFormerDocID, type Encoded, NULL, toCbor } from "./value.js";
+import {
+  decodeValue,
+  deriveDocID,
+  deriveFormerDocID,
+  type Encoded,
+  NULL,
+  toCbor,
+} from "./value.js";
 
 /** A newest block of a field or document. */
 export interface Head {
@@ -235,7 +242,7 @@ async function requireOfType(root: Block, type: Type, load: Load): Promise<void>
   } catch {
     // A value does not have the kind of its field.
   }
-  if (!docIDs.includes(root.docID)) {
+  if (!docIDs.some((it) => it === root.docID)) {
     throw new InvalidCommitError(`the document does not belong to the collection ${type.name}`);
   }
 }

@@ -7,7 +7,16 @@ import type { Signer } from "./identity.js";
 import { changeOf, dataOf, keyOf, newDocument, type Replica } from "./replica.js";
 import type { Change, StoredDocument } from "./store.js";
 import { type FieldType, GENERATION, hasGenerations, Kind, type Type } from "./type.js";
-import { deriveDocID, deriveFormerDocID, type Encoded, elementKind, encodeValue, isNull, NULL, toCbor } from "./value.js";
+import {
+  deriveDocID,
+  deriveFormerDocID,
+  type Encoded,
+  elementKind,
+  encodeValue,
+  isNull,
+  NULL,
+  toCbor,
+} from "./value.js";
 
 /** A node rejects a greater block, and a commit must fit into one of its messages. */
 const VALUE_BYTES_MAX = 4_000_000;

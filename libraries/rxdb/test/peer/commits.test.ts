@@ -204,7 +204,9 @@ export default function commitTests(): void {
   it("finds an existing key at its first write, and reports a key that was created twice", async () => {
     const type = await world.addType();
     const create = (id: string) =>
-      node.query(`mutation { create_${type}(input: {id: "${id}", title: "node", votes: 5}) { id } }`);
+      node.query(
+        `mutation { create_${type}(input: {id: "${id}", title: "node", votes: 5}) { id } }`,
+      );
     await create("a");
     const tab = await (await world.newTab(type)).load();
 
