@@ -12,6 +12,7 @@ export default function admissionTests(): void {
     const admit = (peer: string, ...collections: string[]) =>
       node.call("POST", "p2p/admissions", { peer, collections });
 
+    await node.call("POST", "p2p/admissions/close");
     await admit(ann.id, type);
     await admit(eve.id, type);
     await node.call("POST", `collections/${other}`, { id: "secret" });
@@ -19,7 +20,8 @@ export default function admissionTests(): void {
 
     await ann.sync();
     await assert.rejects(eve.sync());
-    await assert.rejects(eve.sync(), new RegExp(`p2p admission set ${eve.id} ${other}`));
+    const both = [type, other].sort().join(",");
+    await assert.rejects(eve.sync(), new RegExp(`p2p admission set ${eve.id} ${both}`));
     await admit(ann.id);
     await ann.insert({ id: "late" });
     await assert.rejects(ann.sync());

@@ -34,11 +34,13 @@ record NetworkServices(PeerServices peers, FleetServices fleet, AdmittedPeers ad
             keys.fleet(),
             () -> store.isInMemory() ? -1 : store.directory().toFile().getUsableSpace());
     var fleet = new FleetServices(database.database(), node);
-    var admitted = new AdmittedPeers(database.database(), fleet::rules);
+    var network =
+        PeerNetwork.open(
+            PeerSettings.network(config.net()), peerKey, random, InstantSource.system());
+    var admitted = new AdmittedPeers(database.database(), network.host(), fleet::rules);
     var peers =
         new PeerServices(
-            PeerNetwork.open(
-                PeerSettings.network(config.net()), peerKey, random, InstantSource.system()),
+            network,
             PeerServices.newWorkers(),
             PeerSettings.replication(config.net(), keys.identity()),
             admitted::rules,
@@ -53,6 +55,7 @@ record NetworkServices(PeerServices peers, FleetServices fleet, AdmittedPeers ad
             random);
     try {
 
+      peers.attach(admitted);
       fleet.attach(peers.links(), new Rollout(database.database()));
       fleet.watch(database.engine().taskFailures());
 

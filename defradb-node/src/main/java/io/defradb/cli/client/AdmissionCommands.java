@@ -19,13 +19,13 @@ final class AdmissionCommands {
     return List.of(
         Command.named(
             "close",
-            "Exclude all peers that are not admitted",
+            "Exclude all peers that are not admitted, also local and otherwise named ones",
             call -> NodeCall.of(call).send("POST", PATH + "/close", Map.of(), null)),
         Command.named("delete", "End the admission of a peer", call -> admit(call, List.of()))
             .taking(Arguments.exactly(1, "<peer>")),
         Command.named(
             "list",
-            "List the admitted peers",
+            "List the admitted peers, and the rejected ones with the command that admits each",
             call -> {
               NodeCall node = NodeCall.of(call);
               node.print(node.get(PATH, Map.of()));
@@ -36,9 +36,14 @@ final class AdmissionCommands {
             call -> NodeCall.of(call).send("DELETE", PATH, Map.of(), null)),
         Command.named(
                 "set",
-                "Admit a peer to collections; peers that are not admitted get no documents",
-                call -> admit(call, List.of(call.arguments().get(1).split(",", -1))))
-            .taking(Arguments.exactly(2, "<peer> <collection[,another...]>")));
+                "Admit a peer to these collections, or without a list to all present and later ones",
+                call ->
+                    admit(
+                        call,
+                        call.arguments().size() < 2
+                            ? List.of("*")
+                            : P2pCommands.names(call.arguments().get(1))))
+            .taking(Arguments.between(1, 2, "<peer> [collection[,another...]]")));
   }
 
   private static void admit(Call call, List<String> collections) {

@@ -42,7 +42,7 @@ final class P2pCommands {
             }),
         AcknowledgeCommands.ofNode(Terminal::isAttached),
         new Group(
-            "admission", "The peers that may sync, such as browsers", AdmissionCommands::entries),
+            "admission", "The peers on other machines that may sync", AdmissionCommands::entries),
         new Group("collection", "Subscriptions to collections", P2pCommands::collections),
         Command.named(
                 "compare", "List the documents that differ from a peer's", P2pCommands::compare)
@@ -145,12 +145,22 @@ final class P2pCommands {
 
   private static void compare(Call call) throws IOException {
     NodeCall node = NodeCall.of(call);
+    long limit = Long.parseLong(call.text("limit").orElse("1000"));
     JsonBody body =
         JsonBody.object()
             .json("Info", peer(call.arguments().get(0).strip()))
-            .texts("Collections", call.list("collection"))
-            .json("Limit", Long.toString(Long.parseLong(call.text("limit").orElse("1000"))));
-    node.print(node.post("/p2p/compare", body));
+            .textsIfAny("Collections", call.list("collection"))
+            .json("Limit", Long.toString(limit));
+    byte[] response = node.post("/p2p/compare", body);
+    node.print(response);
+    JsonNode differences = NodeCall.parse(response);
+    long documents = differences.findValues("Kind").size();
+    if (documents < differences.size()) {
+      throw new CommandException("a collection was not compared completely; read its Error");
+    }
+    if (documents >= limit) {
+      throw new CommandException("the list has reached --limit, so further documents may differ");
+    }
   }
 
   /**
@@ -185,36 +195,43 @@ final class P2pCommands {
   }
 
   private static void sendNames(Call call, String method, String path, Map<String, String> query) {
-    List<String> names =
-        Arrays.stream(call.arguments().get(0).split(",", -1))
-            .map(String::strip)
-            .filter(one -> !one.isEmpty())
-            .toList();
+    List<String> names = names(call.arguments().get(0));
     NodeCall.of(call).send(method, path, query, JsonBody.utf8(JsonBody.array(names)));
+  }
+
+  /** Splits a list at its commas, and rejects an empty item. */
+  static List<String> names(String list) {
+    List<String> names = Arrays.stream(list.split(",", -1)).map(String::strip).toList();
+    if (names.contains("")) {
+      throw new CommandException("the list \"" + list + "\" has an empty item");
+    }
+    return names;
   }
 
   private static Command listed(String path, String summary) {
     return Command.named(
-            "getall",
-            summary,
-            call -> {
-              NodeCall node = NodeCall.of(call);
-              node.print(node.get(path, Map.of()));
-            })
-        .taking(path.equals("/p2p/replicators") ? Arguments.free("") : Arguments.none());
+        "getall",
+        summary,
+        call -> {
+          NodeCall node = NodeCall.of(call);
+          node.print(node.get(path, Map.of()));
+        });
   }
 
   private static void sync(Call call) throws IOException {
     List<String> given = call.arguments();
-    Optional<String> filter = call.word("filter");
+    Optional<String> filter = call.text("filter");
     if (filter.isEmpty() && given.size() < 2) {
       throw new CommandException("requires at least 2 arg(s), only received 1");
     }
     JsonBody body =
         JsonBody.object()
             .text("collectionName", given.get(0))
-            .texts("docIDs", given.subList(1, given.size()))
-            .text("timeout", call.text("timeout").orElse(filter.isEmpty() ? "5s" : ""));
+            .textsIfAny("docIDs", given.subList(1, given.size()))
+            .text(
+                "timeout",
+                call.text("timeout")
+                    .or(() -> filter.isEmpty() ? Optional.of("5s") : Optional.empty()));
     filter.ifPresent(conditions -> body.text("filter", conditions));
     NodeCall node = NodeCall.of(call);
     byte[] response = node.post("/p2p/documents/sync", body);

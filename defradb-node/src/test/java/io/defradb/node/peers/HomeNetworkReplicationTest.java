@@ -70,6 +70,8 @@ class HomeNetworkReplicationTest {
         .atMost(PATIENCE)
         .untilAsserted(
             () -> assertThat(get(target, "info").get("Addrs").toString()).contains(address));
+    target.call(
+        "POST /p2p/admissions {\"peer\": \"" + source.id() + "\", \"collections\": [\"Note\"]}");
     String info = "{\"ID\": \"" + target.id() + "\", \"Addrs\": [\"" + address + "\"]}";
     source.call("POST /p2p/replicators {\"Info\": " + info + ", \"Collections\": [\"Note\"]}");
     create(source, "first");

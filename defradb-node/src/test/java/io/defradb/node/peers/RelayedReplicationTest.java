@@ -88,6 +88,17 @@ class RelayedReplicationTest {
         String target = "{\"Info\":" + get(hidden, "info") + ",\"Collections\":[\"Note\"]}";
         assertThat(sendRequest(source, "POST", "/api/v0/p2p/replicators", target).statusCode())
             .isEqualTo(200);
+        String id = get(source, "info").get("ID").asText();
+        await() // a relayed peer is not local, even over loopback
+            .atMost(PATIENCE)
+            .until(
+                () -> get(source, "status").toString().contains("admission set " + id + " Note"));
+        assertThat(graphql(hidden, "{ Note { _docID } }")).doesNotContain("bae-");
+        sendRequest(
+            hidden,
+            "POST",
+            "/api/v0/p2p/admissions",
+            "{\"peer\":\"" + id + "\",\"collections\":[\"Note\"]}");
         await()
             .atMost(PATIENCE)
             .untilAsserted(() ->

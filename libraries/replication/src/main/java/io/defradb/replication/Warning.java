@@ -17,7 +17,8 @@ import java.util.List;
  *
  * @param cause a fixed label, such as {@code unique_index}
  * @param collection its name; empty if it is not known
- * @param count the number of documents; of versions for a {@link StrayLens}
+ * @param count the number of documents; of versions for a {@link StrayLens}, and of peers for a
+ *     missing admission
  * @param samples some of their DocIDs
  * @param detail what has happened to the last of them, and the remedy
  * @param since when the first of them was found
@@ -48,7 +49,10 @@ public record Warning(
 
   /** Returns the warning as sentences for a status. */
   public String text() {
-    String unit = cause.equals(Notice.STRAY_LENS.label()) ? " version" : " document";
+    String unit =
+        cause.equals(Notice.STRAY_LENS.label())
+            ? " version"
+            : cause.equals(Notice.NOT_ADMITTED.label()) ? " peer" : " document";
     return count
         + unit
         + (count == 1 ? "" : "s")

@@ -11,7 +11,6 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -19,7 +18,9 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param enabled Whether a configured sync is started.
  * @param peers Multiaddrs of the peers to dial. The first peer provides missing types.
- * @param listen Multiaddrs at which peers can connect. Every peer that reaches them can sync.
+ * @param listen Multiaddrs at which peers can connect.
+ * @param admit IDs of the peers on other machines that may sync without being dialled, or {@code *}
+ *     for all.
  * @param localPeers Whether to find peers in the local network and to sync with them.
  * @param collections Collections that are sent and received.
  * @param push Collections that are only sent.
@@ -36,6 +37,7 @@ public record DefraSyncProperties(
     @DefaultValue("true") boolean enabled,
     @DefaultValue List<String> peers,
     @DefaultValue List<String> listen,
+    @DefaultValue List<String> admit,
     boolean localPeers,
     @DefaultValue List<String> collections,
     @DefaultValue List<String> push,
@@ -45,36 +47,6 @@ public record DefraSyncProperties(
     boolean exchangeKeys,
     @Nullable String joinToken) {
   static final String PREFIX = "defradb.sync";
-
-  /** Selects the constructor that Spring binds. */
-  @ConstructorBinding
-  public DefraSyncProperties {}
-
-  /** Creates properties without a token. */
-  public DefraSyncProperties(
-      boolean enabled,
-      List<String> peers,
-      List<String> listen,
-      boolean localPeers,
-      List<String> collections,
-      List<String> push,
-      List<String> pull,
-      Map<String, String> pushFilters,
-      Map<String, String> pullFilters,
-      boolean exchangeKeys) {
-    this(
-        enabled,
-        peers,
-        listen,
-        localPeers,
-        collections,
-        push,
-        pull,
-        pushFilters,
-        pullFilters,
-        exchangeKeys,
-        null);
-  }
 
   SyncBuilder configure(EmbeddedDatabase database) {
     boolean hasPeers = !peers.isEmpty() || !listen.isEmpty() || localPeers;
@@ -97,6 +69,7 @@ public record DefraSyncProperties(
     }
     peers.forEach(builder::with);
     listen.forEach(builder::listen);
+    admit.forEach(builder::admit);
     select("push", push, pushFilters, builder::pushWhere);
     select("pull", pull, pullFilters, builder::pullWhere);
     if (localPeers) {

@@ -17,14 +17,19 @@ final class AdmissionRoutes {
   private static final JsonShape ADMISSION =
       JsonShape.of("admission").text("peer").texts("collections").requiring("peer", "collections");
   private static final String LIST =
-      "{\"type\":\"object\",\"properties\":{\"closed\":{\"type\":\"boolean\"},\"peers\":{\"type\":\"array\",\"items\":%s}}}";
+      """
+      {"type":"object","properties":{"closed":{"type":"boolean"},"open":{"type":"boolean"},
+      "peers":{"type":"array","items":%s},"rejected":{"type":"array","items":{"type":"object",
+      "properties":{"peer":{"type":"string"},"remedy":{"type":"string"}}}}}}\
+      """;
 
   private AdmissionRoutes() {}
 
   static List<P2pRoute> all(Supplier<AdmittedPeers> peers) {
     return List.of(
         new P2pRoute(
-            P2pEndpoints.api(Method.GET, PATH, "peer_admissions", "List the admitted peers")
+            P2pEndpoints.api(
+                    Method.GET, PATH, "peer_admissions", "List the admitted and the rejected peers")
                 .answers(LIST.formatted(ADMISSION.schema())),
             (replication, call) -> list(peers.get())),
         new P2pRoute(
@@ -32,7 +37,7 @@ final class AdmissionRoutes {
                     Method.POST,
                     PATH,
                     "peer_admit",
-                    "Set the collections of a peer, and exclude all peers that are not admitted")
+                    "Set the collections of a peer: * for all, none to end its admission")
                 .codedErrors()
                 .jsonBody(ADMISSION),
             (replication, call) -> {
@@ -47,7 +52,7 @@ final class AdmissionRoutes {
                     Method.POST,
                     PATH + "/close",
                     "peer_admissions_close",
-                    "Exclude all peers that are not admitted")
+                    "Exclude all peers that are not admitted, also local and otherwise named ones")
                 .codedErrors(),
             (replication, call) -> {
               peers.get().close();
@@ -67,7 +72,7 @@ final class AdmissionRoutes {
 
   private static Response list(AdmittedPeers peers) {
     var json = new JsonWriter().beginObject().name("closed").bool(peers.isClosed());
-    json.name("peers").beginArray();
+    json.name("open").bool(peers.isOpen()).name("peers").beginArray();
     peers
         .all()
         .forEach((peer, collections) -> {
@@ -76,6 +81,17 @@ final class AdmissionRoutes {
               collections.stream().sorted().toList());
           json.endObject();
         });
+    json.endArray().name("rejected").beginArray();
+    peers
+        .refusals()
+        .remedies()
+        .forEach((peer, remedy) ->
+            json.beginObject()
+                .name("peer")
+                .string(peer.toString())
+                .name("remedy")
+                .string(remedy)
+                .endObject());
     return Response.json(json.endArray().endObject());
   }
 }

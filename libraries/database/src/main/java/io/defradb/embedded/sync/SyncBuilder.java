@@ -33,6 +33,7 @@ public final class SyncBuilder {
   private final Function<SyncSettings, Sync> starter;
   private final Set<String> peers = new LinkedHashSet<>();
   private final List<String> listenAddresses = new ArrayList<>();
+  private final List<String> admitted = new ArrayList<>();
   private final Map<String, String> pushed = new HashMap<>();
   private final Map<String, String> pulled = new HashMap<>();
   private boolean hasDiscovery;
@@ -73,8 +74,8 @@ public final class SyncBuilder {
   }
 
   /**
-   * Accepts connections. Every peer that reaches the address can read the pushed collections and
-   * change the pulled collections, unless they have a policy.
+   * Accepts connections. A peer on another machine syncs only if {@link #admit} or {@link #with}
+   * names it.
    *
    * @param address a multiaddr, such as {@code /ip4/0.0.0.0/tcp/9171}; port 0 = any free port
    */
@@ -84,12 +85,28 @@ public final class SyncBuilder {
   }
 
   /**
-   * Finds peers in the local network by multicast DNS, and syncs with them. Unless {@link #listen}
-   * names an address, the database listens on a free port of all interfaces.
+   * Finds peers in the local network by multicast DNS, and syncs with those that {@link #admit}
+   * names. Unless {@link #listen} names an address, the database listens on a free port of all
+   * interfaces.
    */
   public SyncBuilder withLocalPeers() {
     hasDiscovery = true;
     return this;
+  }
+
+  /**
+   * Lets peers on other machines read the pushed collections and change the pulled collections.
+   *
+   * @param peerIds each as {@link Sync#peerId} or {@code defradb client p2p info} shows it there
+   */
+  public SyncBuilder admit(String... peerIds) {
+    admitted.addAll(List.of(peerIds));
+    return this;
+  }
+
+  /** Admits every peer that reaches this database. Use it only in a network that you trust. */
+  public SyncBuilder admitAll() {
+    return admit(SyncSettings.EVERY_PEER);
   }
 
   /** Sends and receives typed collections, or the objects that queries select. */
@@ -206,6 +223,7 @@ public final class SyncBuilder {
         new SyncSettings(
             List.copyOf(peers),
             listening,
+            admitted,
             hasDiscovery,
             pushed,
             pulled,

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param peers addresses of the named peers
  * @param listenAddresses none = the database only dials
+ * @param admitted IDs of further peers that may sync; {@link #EVERY_PEER} = all
  * @param hasDiscovery whether peers in the local network are searched
  * @param pushed filters as JSON, by the name of the collection; {@code {}} = all documents
  * @param pulled filters in the same form as {@code pushed}
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 public record SyncSettings(
     List<String> peers,
     List<String> listenAddresses,
+    List<String> admitted,
     boolean hasDiscovery,
     Map<String, String> pushed,
     Map<String, String> pulled,
@@ -31,33 +33,15 @@ public record SyncSettings(
     boolean movesDocuments,
     @Nullable Bytes peerKey,
     @Nullable String joinToken) {
+  /** Stands for the IDs of all peers. */
+  public static final String EVERY_PEER = "*";
+
   public SyncSettings {
+    admitted = List.copyOf(admitted);
     peers = List.copyOf(peers);
     listenAddresses = List.copyOf(listenAddresses);
     pushed = Map.copyOf(pushed);
     pulled = Map.copyOf(pulled);
-  }
-
-  /** Creates settings without a token. */
-  public SyncSettings(
-      List<String> peers,
-      List<String> listenAddresses,
-      boolean hasDiscovery,
-      Map<String, String> pushed,
-      Map<String, String> pulled,
-      boolean hasKeyExchange,
-      boolean movesDocuments,
-      @Nullable Bytes peerKey) {
-    this(
-        peers,
-        listenAddresses,
-        hasDiscovery,
-        pushed,
-        pulled,
-        hasKeyExchange,
-        movesDocuments,
-        peerKey,
-        null);
   }
 
   /** Returns the names of all pushed or pulled collections, sorted. */

@@ -154,6 +154,10 @@ public enum Notice {
       Severity.UNDELIVERED,
       End.REMEDY,
       "The peer could not fetch the blocks of a commit. Read `Detail`."),
+  NOT_ADMITTED(
+      Severity.UNDELIVERED,
+      End.REMEDY,
+      "The peer has not admitted this node to a collection. Run the command in `Detail` on the peer. The exchange then resumes by itself."),
   NOT_AUTHORIZED(
       Severity.UNDELIVERED,
       End.REMEDY,

@@ -30,6 +30,11 @@ public interface Connection {
 
   boolean isOpen();
 
+  /** Returns whether the peer is on this machine: on loopback, and behind no relay or proxy. */
+  default boolean isLocal() {
+    return false;
+  }
+
   /**
    * Returns whether the connection leads through a relay that limits its duration or the amount of
    * its data. New streams to the peer use another connection if there is one.

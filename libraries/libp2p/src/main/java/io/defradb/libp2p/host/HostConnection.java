@@ -2,6 +2,7 @@ package io.defradb.libp2p.host;
 
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.libp2p.address.AddressReach;
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.multistream.Proposal;
 import io.defradb.libp2p.multistream.Response;
@@ -111,6 +112,12 @@ final class HostConnection implements Connection, Muxer.Listener {
   @Override
   public boolean isLimited() {
     return link.isLimited();
+  }
+
+  @Override
+  public boolean isLocal() {
+    Multiaddr remote = link.remoteAddress();
+    return remote.reach() == AddressReach.LOOPBACK && !remote.isRelayed() && !link.isProxied();
   }
 
   @Override

@@ -41,6 +41,11 @@ public abstract class LayeredPipe implements Pipe, PipeReader {
   }
 
   @Override
+  public final boolean isProxied() {
+    return below.isProxied();
+  }
+
+  @Override
   public final TransferMeter meter() {
     return below.meter();
   }

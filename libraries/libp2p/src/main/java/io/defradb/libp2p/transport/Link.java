@@ -27,6 +27,11 @@ public interface Link {
     return false;
   }
 
+  /** Returns whether the other end may be a proxy that connects for a peer somewhere else. */
+  default boolean isProxied() {
+    return false;
+  }
+
   /** Returns the meter of the connection's traffic. By default it reports no progress. */
   default TransferMeter meter() {
     return new TransferMeter(loop());

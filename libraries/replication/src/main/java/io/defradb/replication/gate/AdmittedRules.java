@@ -1,32 +1,61 @@
 package io.defradb.replication.gate;
 
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.libp2p.protocol.gossipsub.Standing;
 import io.defradb.replication.FlowSettings;
 import io.defradb.replication.Sharing;
 import io.defradb.schema.CollectionVersion;
 import java.util.Optional;
+import java.util.function.Function;
 
-/** The rules of a node with {@link AdmittedPeers}: a peer reads and writes only its collections. */
-record AdmittedRules(AdmittedPeers peers) implements PeerRules, Sharing, Admission {
+/**
+ * The default rules outside a fleet: a peer reads and writes only the collections of its {@link
+ * Grant}, and only as far as the open rules allow it.
+ *
+ * @param allowsBroadcast whether gossip carries commits among the peers with every collection
+ */
+public record AdmittedRules(
+    OpenRules open, Function<PeerId, Grant> grants, Refusals refusals, boolean allowsBroadcast)
+    implements PeerRules, Sharing, Admission {
 
   @Override
   public Optional<String> sentFilter(PeerId peer, CollectionVersion collection) {
-    return receives(peer, collection) ? Optional.of(UNFILTERED) : Optional.empty();
+    return grants.apply(peer).reads().test(collection)
+        ? open.sharing().sentFilter(peer, collection)
+        : Optional.empty();
   }
 
   @Override
   public boolean receives(PeerId peer, CollectionVersion collection) {
-    return peers.collectionsOf(peer).contains(collection.name());
+    return admitsSender(peer, collection) && open.admission().receives(peer, collection);
   }
 
   @Override
   public boolean admitsOffer(PeerId peer, CollectionVersion collection) {
-    return receives(peer, collection);
+    return admitsSender(peer, collection) && open.admission().admitsOffer(peer, collection);
   }
 
   @Override
   public boolean admitsSender(PeerId peer, CollectionVersion collection) {
-    return receives(peer, collection);
+    return grants.apply(peer).writes().test(collection);
+  }
+
+  @Override
+  public Optional<String> refusal(PeerId peer, CollectionVersion collection) {
+    return grants.apply(peer).covers(collection)
+        ? Optional.empty()
+        : Optional.of(refusals.add(peer, collection));
+  }
+
+  @Override
+  public Standing standing(PeerId peer) {
+    Standing granted = grants.apply(peer).standing();
+    return granted == Standing.FULL && !allowsBroadcast ? Standing.DIRECT : granted;
+  }
+
+  @Override
+  public boolean needsAdmissions() {
+    return true;
   }
 
   @Override
@@ -41,7 +70,7 @@ record AdmittedRules(AdmittedPeers peers) implements PeerRules, Sharing, Admissi
 
   @Override
   public FlowSettings flows() {
-    return FlowSettings.DEFAULT;
+    return open.flows();
   }
 
   @Override
@@ -51,26 +80,22 @@ record AdmittedRules(AdmittedPeers peers) implements PeerRules, Sharing, Admissi
 
   @Override
   public ErasureRules erasure() {
-    return ErasureRules.OPEN;
+    return new ErasureRules.OfKnownPeers(this::isAdmitted);
   }
 
   @Override
   public PeerView view(PeerView.Subject subject) {
-    return new AdmittedView(subject, this, peers.collectionsOf(subject.peer()));
+    return new AdmittedView(subject, this, grants.apply(subject.peer()));
   }
 
   @Override
   public boolean exchangesRights(PeerId peer) {
-    return !peers.collectionsOf(peer).isEmpty();
+    return isAdmitted(peer);
   }
 
-  @Override
-  public boolean allowsBroadcast() {
-    return false;
-  }
-
+  /** Only a closed node can have a replicator whose target is admitted later. */
   @Override
   public boolean changesUnlogged() {
-    return true;
+    return !allowsBroadcast;
   }
 }

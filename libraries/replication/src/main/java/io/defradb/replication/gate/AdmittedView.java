@@ -1,32 +1,53 @@
 package io.defradb.replication.gate;
 
+import io.defradb.db.Catalog;
+import io.defradb.db.log.LogEntry;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.libp2p.protocol.gossipsub.Standing;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.LoggedCollection;
+import io.defradb.replication.gate.scope.ListedScope;
 import io.defradb.replication.gate.scope.Scope;
 import io.defradb.schema.CollectionVersion;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Predicate;
 
 /**
- * The view of a peer on a node with {@link AdmittedPeers}, whose scope is its named collections.
+ * The view of a peer under {@link AdmittedRules}. Its scope is the collections of its grant, and
+ * the single documents of its replicator.
  */
 final class AdmittedView extends OpenView {
-  private final Set<String> admitted;
+  private final Grant grant;
+  private final Refusals refusals;
 
-  AdmittedView(Subject subject, PeerRules rules, Set<String> admitted) {
+  AdmittedView(Subject subject, AdmittedRules rules, Grant grant) {
     super(subject, rules);
-    this.admitted = admitted;
+    this.grant = grant;
+    this.refusals = rules.refusals();
+  }
+
+  private boolean isFull() {
+    return grant.standing() == Standing.FULL;
   }
 
   @Override
   public Scope scope(String collectionId) {
-    return collection(collectionId).isPresent() ? Scope.WHOLE : Scope.EMPTY;
+    if (isFull() || anyVersion(collectionId).filter(grant.reads()).isPresent()) {
+      return Scope.WHOLE;
+    }
+    return needsContact()
+        ? new ListedScope(docId -> pushed().contains(collectionId, docId))
+        : Scope.EMPTY;
+  }
+
+  /** The replicator of single documents must store their scope. */
+  @Override
+  public boolean needsContact() {
+    return !isFull() && grant.hasDocuments();
   }
 
   @Override
@@ -34,19 +55,30 @@ final class AdmittedView extends OpenView {
     return scope(collection.collectionId());
   }
 
-  /** The admission replaces the permission of node access control. */
+  @Override
+  boolean mayNameDocumentsOf(CollectionVersion collection, DocId docId) {
+    return super.mayNameDocumentsOf(collection, docId)
+        || (needsContact() && pushed().contains(collection.collectionId(), docId));
+  }
+
   @Override
   void requireReaderOfTypes(List<String> names) {
-    if (admitted.isEmpty() || !admitted.containsAll(names)) {
-      throw new DefraException(
-          ErrorCode.FORBIDDEN, "the peer is not admitted", "Remedy", admission(names));
+    Catalog catalog = transaction.catalog();
+    if (!getsOrders()
+        || !names.stream()
+            .flatMap(it -> catalog.activeByName(it).stream())
+            .allMatch(grant::covers)) {
+      throw new DefraException(ErrorCode.FORBIDDEN, refusals.add(peer, names, catalog));
+    }
+    if (!grant.isAdmission()) {
+      super.requireReaderOfTypes(names);
     }
   }
 
   @Override
   public SortedMap<String, Offer> rightsOffers() {
     SortedMap<String, Offer> offers = super.rightsOffers();
-    offers.keySet().removeIf(id -> collection(id).isEmpty());
+    offers.keySet().removeIf(id -> scope(id).equals(Scope.EMPTY));
     return offers;
   }
 
@@ -55,26 +87,30 @@ final class AdmittedView extends OpenView {
     return transaction
         .catalog()
         .byVersionId(versionId)
-        .filter(this::receives)
+        .filter(it -> grant.covers(it) || (needsContact() && pushed().isTrusted()))
         .flatMap(it -> super.fieldRights(versionId));
   }
 
   @Override
   public boolean getsOrders() {
-    return !admitted.isEmpty();
+    return grant.standing() != Standing.EXCLUDED;
   }
 
   @Override
   public Predicate<DocId> mayErase(String collectionId) {
-    return collection(collectionId).isPresent() ? super.mayErase(collectionId) : docId -> false;
+    return isFull() || (getsOrders() && anyVersion(collectionId).filter(grant.writes()).isPresent())
+        ? super.mayErase(collectionId)
+        : docId -> false;
   }
 
   @Override
   boolean isInScope(Cid block) {
-    return transaction
-        .commits()
-        .entry(block)
-        .filter(it -> scope(LoggedCollection.id(transaction, it)).isWhole())
-        .isPresent();
+    return isFull() || transaction.commits().entry(block).filter(this::isInScope).isPresent();
+  }
+
+  private boolean isInScope(LogEntry entry) {
+    Scope scope = scope(LoggedCollection.id(transaction, entry));
+    DocId docId = entry.docId();
+    return docId == null ? scope.isWhole() : scope.contains(docId);
   }
 }

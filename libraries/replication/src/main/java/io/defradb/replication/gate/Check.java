@@ -1,5 +1,7 @@
 package io.defradb.replication.gate;
 
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.protocol.bitswap.BlockSource;
@@ -19,12 +21,22 @@ public record Check<C>(String name, Entry<C> entry) {
   /** The server reads nothing, and passes commits to the merge, which admits or rejects them. */
   public static final Check<PeerId> ADMISSION = new Check<>("admission", NONE.entry);
 
-  /** The server reads through the caller's view. */
-  public static final Check<PeerAccess> VIEW = new Check<>("view", PeerAccess::new);
+  /** The server reads through the caller's view. A peer that is admitted to nothing is rejected. */
+  public static final Check<PeerAccess> VIEW = new Check<>("view", Check::enterAdmitted);
+
+  /** The server reads only types through the caller's view, which explains a rejection. */
+  public static final Check<PeerAccess> TYPES = new Check<>("view", PeerAccess::new);
 
   /** The server reads only blocks, through the caller's view. */
   public static final Check<BlockSource> BLOCKS =
       new Check<>("view", (gate, peer, connection) -> gate::read);
+
+  private static PeerAccess enterAdmitted(Gate gate, PeerId peer, @Nullable Connection connection) {
+    if (!gate.views().rules().isAdmitted(peer)) {
+      throw new DefraException(ErrorCode.FORBIDDEN, "the caller is admitted to no collection");
+    }
+    return new PeerAccess(gate, peer, connection);
+  }
 
   /** Lets a request in. */
   @FunctionalInterface

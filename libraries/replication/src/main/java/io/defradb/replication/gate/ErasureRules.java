@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 /** Decides with which nodes orders to erase documents and their receipts are exchanged. */
 public interface ErasureRules {
   /** The rules outside a fleet, where a node remembers a limited number of the peers it has met. */
-  ErasureRules OPEN = new OfKnownPeers();
+  ErasureRules OPEN = new OfKnownPeers(peer -> true);
 
   /** Returns why other nodes would ignore the orders of this node; empty if they may not. */
   String reasonAgainstIssuing(PeerId self);
@@ -69,8 +69,8 @@ public interface ErasureRules {
   /** Returns the number of documents of an order that are judged again later. */
   long countUnsettled(Receipt receipt);
 
-  /** See {@link #OPEN}. */
-  record OfKnownPeers() implements ErasureRules {
+  /** See {@link #OPEN}. A peer that is not admitted gets no document, so no order awaits it. */
+  record OfKnownPeers(Predicate<PeerId> isAdmitted) implements ErasureRules {
     @Override
     public String reasonAgainstIssuing(PeerId self) {
       return "";
@@ -89,7 +89,7 @@ public interface ErasureRules {
 
     @Override
     public boolean remembers(PeerId self, PeerId peer) {
-      return true;
+      return isAdmitted.test(peer);
     }
 
     /**

@@ -5,13 +5,13 @@ import io.defradb.replication.FlowSettings;
 import io.defradb.replication.Sharing;
 
 /**
- * The rules outside a fleet, where any peer can connect. Only policies protect documents, and the
- * filters of the sharing select what is listed and pushed.
+ * The rules of a node that is open to every peer. Only policies protect documents, and the filters
+ * of the sharing select what is listed and pushed.
  */
 public record OpenRules(Sharing sharing, Admission admission, FlowSettings flows)
     implements PeerRules {
   /** Shares every collection with every peer, as far as policies allow. */
-  public static final PeerRules DEFAULT =
+  public static final OpenRules DEFAULT =
       new OpenRules(Sharing.ALL, Admission.OPEN, FlowSettings.DEFAULT);
 
   @Override

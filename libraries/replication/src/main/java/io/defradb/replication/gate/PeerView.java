@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -155,14 +156,9 @@ public abstract sealed class PeerView permits OpenView, FleetView {
       throw denied.with(
           "Remedy",
           "the peer has node access control: make this node's identity a connector there, or pull"
-              + " from the peer's URL. For a browser, "
-              + admission(names));
+              + " from the peer's URL. For a browser, an administrator of the node runs: "
+              + AdmittedPeers.command(peer, new TreeSet<>(names)));
     }
-  }
-
-  String admission(List<String> names) {
-    return "an administrator of the node runs: defradb client p2p admission set %s %s"
-        .formatted(peer, names.isEmpty() ? "COLLECTIONS" : String.join(",", names));
   }
 
   /** Returns the slices that contain the documents which are in all of some scopes. */
@@ -278,7 +274,7 @@ public abstract sealed class PeerView permits OpenView, FleetView {
    * against every policy, because a peer may have assigned its commits to another collection.
    */
   public boolean mayName(String collectionId, DocId docId) {
-    return anyVersion(collectionId).filter(this::isExchanged).isPresent()
+    return anyVersion(collectionId).filter(it -> mayNameDocumentsOf(it, docId)).isPresent()
         && (ignoresPolicies()
             || isEntrusted(collectionId, docId)
             || allows(it -> new CommitAccess(transaction, it).isVisible(docId)));
@@ -540,6 +536,11 @@ public abstract sealed class PeerView permits OpenView, FleetView {
     return allows(it -> transaction.access().isAllowed(it, Permission.READ, collection, docId));
   }
 
+  /** Returns whether the collection of a document lets it be named to the peer. */
+  boolean mayNameDocumentsOf(CollectionVersion collection, DocId docId) {
+    return isExchanged(collection);
+  }
+
   private boolean isExchanged(CollectionVersion collection) {
     return receives(collection) || sentFilter(collection).isPresent();
   }
@@ -575,7 +576,7 @@ public abstract sealed class PeerView permits OpenView, FleetView {
     return isAllowed;
   }
 
-  private Optional<CollectionVersion> anyVersion(String collectionId) {
+  Optional<CollectionVersion> anyVersion(String collectionId) {
     Catalog catalog = transaction.catalog();
     return catalog
         .activeById(collectionId)

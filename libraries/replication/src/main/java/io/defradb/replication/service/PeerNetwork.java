@@ -113,6 +113,11 @@ public final class PeerNetwork implements AutoCloseable {
     return host;
   }
 
+  /** Returns the peers of the configuration. */
+  List<PeerAddresses> configuredPeers() {
+    return settings.peers();
+  }
+
   /** See {@link TcpHost#adopt}. */
   void adopt(UpgradedConnection connection) {
     sockets.orElseThrow().adopt(connection);

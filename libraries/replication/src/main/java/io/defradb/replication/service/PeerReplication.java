@@ -6,6 +6,7 @@ import io.defradb.db.account.AccountEntry;
 import io.defradb.ddl.SchemaImport;
 import io.defradb.document.DocId;
 import io.defradb.document.DocIds;
+import io.defradb.error.Causes;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.address.Multiaddr;
@@ -28,6 +29,7 @@ import io.defradb.replication.Replicator;
 import io.defradb.replication.ReplicatorTarget;
 import io.defradb.replication.Subscriptions;
 import io.defradb.replication.Warning;
+import io.defradb.replication.gate.Grant;
 import io.defradb.replication.job.retention.DocumentReturns;
 import io.defradb.replication.job.retention.NetworkRetention;
 import io.defradb.schema.CollectionVersion;
@@ -39,7 +41,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,10 +58,12 @@ final class PeerReplication implements Replication {
 
   private final PeerNetwork network;
   private final LinkServices links;
+  private final NodeAdmission admission;
   private final Ping ping;
 
-  PeerReplication(PeerNetwork network, LinkServices links) {
+  PeerReplication(PeerNetwork network, LinkServices links, NodeAdmission admission) {
     this.network = network;
+    this.admission = admission;
     this.links = links;
     this.ping = new Ping(network.host(), links.random());
   }
@@ -87,6 +94,7 @@ final class PeerReplication implements Replication {
    */
   @Override
   public CompletionStage<Void> subscriptionsAnnounced() {
+    admission.checkAll();
     Host host = network.host();
     var announced = new CompletableFuture<Void>();
     host.loop()
@@ -113,9 +121,56 @@ final class PeerReplication implements Replication {
       String collection, List<String> docIds, @Nullable Duration timeout) {
     return later(() ->
         sync(
-            docIds.stream().map(DocIds::parse).toList(),
-            collection(collection),
-            timeout == null ? SYNC_LIMIT : timeout));
+                docIds.stream().map(DocIds::parse).toList(),
+                collection(collection),
+                timeout == null ? SYNC_LIMIT : timeout)
+            .exceptionallyCompose(failure -> explain(failure, collection)));
+  }
+
+  /** Fails with the rejection of a connected peer, if one has withheld a collection. */
+  private CompletionStage<Void> explain(Throwable failure, String collection) {
+    CompletionStage<Void> asked = CompletableFuture.completedFuture(null);
+    if (Causes.hasCode(failure, ErrorCode.PEER_TIMEOUT)) {
+      asked =
+          CompletableFuture.allOf(
+              network.host().connectedPeers().stream()
+                  .filter(links.transport.views.rules()::isAdmitted)
+                  .limit(PINGED_PEERS_MAX)
+                  .map(peer -> requireAdmitted(peer, List.of(collection)).toCompletableFuture())
+                  .toArray(CompletableFuture[]::new));
+    }
+    return asked.thenCompose(admitted -> CompletableFuture.failedFuture(failure));
+  }
+
+  private CompletionStage<Void> requireAdmitted(PeerId peer, List<String> collections) {
+    return admission
+        .refusals()
+        .map(it -> it.require(peer, collections))
+        .orElseGet(() -> CompletableFuture.completedFuture(null));
+  }
+
+  /** Runs a command that names a peer, with a grant that ends with it. */
+  private <T> CompletionStage<T> withGrant(
+      PeerInfo named,
+      List<String> collections,
+      UnaryOperator<Grant> direction,
+      Function<PeerId, CompletionStage<T>> command) {
+    return connected(named)
+        .thenCompose(connection -> {
+          PeerId peer = connection.remotePeer();
+          boolean isNew = !links.transport.views.rules().isAdmitted(peer);
+          NamedPeers.Lease lease = admission.named.lease(peer, direction.apply(grant(collections)));
+          if (isNew) {
+            links.transport.includeInGossip(peer); // which carries keys
+          }
+          return later(() -> requireAdmitted(peer, collections))
+              .thenComposeAsync(admitted -> command.apply(peer), links.workers())
+              .whenComplete((result, failure) -> lease.close());
+        });
+  }
+
+  private static Grant grant(List<String> collections) {
+    return Grant.of(it -> collections.isEmpty() || collections.contains(it.name()));
   }
 
   private CompletionStage<Void> sync(
@@ -156,10 +211,11 @@ final class PeerReplication implements Replication {
       PeerInfo peer, String collection, List<DocumentHeads> documents, Principal owner) {
     return later(() -> {
       CollectionVersion version = collection(collection);
-      return connected(peer)
-          .thenComposeAsync(
-              connection -> fetch(connection.remotePeer(), version, documents, owner),
-              links.workers());
+      return withGrant(
+          peer,
+          List.of(collection),
+          Grant::withoutReads,
+          id -> fetch(id, version, documents, owner));
     });
   }
 
@@ -202,10 +258,17 @@ final class PeerReplication implements Replication {
         NetworkRetention.requireWholeHistories(transaction, peer.id(), target.collections());
       }
     }
-    links
-        .replicators()
-        .set(peer, target.collections(), target.docIds(), target.trusted(), target.filters());
+    // The replicator begins to push before its grant can be read from the store.
+    Grant pushed = target.docIds().isEmpty() ? grant(target.collections()) : Grant.DOCUMENTS;
+    NamedPeers.Lease lease = admission.named.lease(peer.id(), pushed);
+    try (lease) {
+      links
+          .replicators()
+          .set(peer, target.collections(), target.docIds(), target.trusted(), target.filters());
+      admission.named.refresh();
+    }
     links.pushing.recovery.resume(peer.id());
+    admission.resume(peer.id());
   }
 
   /**
@@ -224,7 +287,10 @@ final class PeerReplication implements Replication {
     return later(() ->
         withPeer(
             known,
-            peer -> links.replicators().delete(peer.id(), target.collections(), target.docIds())));
+            peer -> {
+              links.replicators().delete(peer.id(), target.collections(), target.docIds());
+              admission.named.refresh();
+            }));
   }
 
   private static <T> CompletionStage<T> later(Supplier<CompletionStage<T>> action) {
@@ -259,11 +325,12 @@ final class PeerReplication implements Replication {
   @Override
   public void forget(Set<String> collectionIds) {
     links.forget(collectionIds);
+    admission.named.refresh();
   }
 
   @Override
   public List<PeerStatus> status() {
-    return links.pushing.status();
+    return links.pushing.status().stream().map(admission::withRefusal).toList();
   }
 
   @Override
@@ -288,7 +355,7 @@ final class PeerReplication implements Replication {
 
   @Override
   public List<Warning> warnings() {
-    return links.warnings();
+    return Stream.concat(admission.warnings(), links.warnings().stream()).toList();
   }
 
   @Override
@@ -300,9 +367,11 @@ final class PeerReplication implements Replication {
   public CompletionStage<List<DocumentDifference>> compare(
       PeerInfo peer, List<String> collections, int max) {
     return later(() ->
-        connected(peer)
-            .thenCompose(connection ->
-                links.checking.comparison.compare(connection.remotePeer(), collections, max)));
+        withGrant(
+            peer,
+            collections,
+            Grant::withoutWrites,
+            id -> links.checking.comparison.compare(id, collections, max)));
   }
 
   @Override

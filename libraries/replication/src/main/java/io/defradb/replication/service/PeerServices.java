@@ -11,6 +11,7 @@ import io.defradb.libp2p.protocol.gossipsub.GossipStats;
 import io.defradb.libp2p.transport.websocket.UpgradedConnection;
 import io.defradb.logging.Loggers;
 import io.defradb.replication.Replication;
+import io.defradb.replication.gate.AdmittedPeers;
 import io.defradb.replication.gate.PeerRules;
 import io.defradb.replication.job.antientropy.HeadExchange;
 import io.defradb.replication.job.antientropy.SubscribedDocumentSync;
@@ -44,6 +45,7 @@ public final class PeerServices implements AutoCloseable {
   private final PeerNetwork network;
   private final LinkServices links;
   private final AnnouncingServices announcing;
+  private final NodeAdmission admission;
   private final Replication replication;
 
   /**
@@ -73,7 +75,16 @@ public final class PeerServices implements AutoCloseable {
             new Scheduler(network.host().loop(), workers, random));
     links = new LinkServices(context, false);
     announcing = new AnnouncingServices(links);
-    replication = new PeerReplication(network, links);
+    admission = new NodeAdmission(network, links);
+    replication = new PeerReplication(network, links, admission);
+  }
+
+  /**
+   * Lets the admissions, which supply the rules, see the named peers. Call it before {@link
+   * #listen}.
+   */
+  public void attach(AdmittedPeers admitted) {
+    admission.attach(admitted);
   }
 
   /** Creates the threads that read and write the store for peers. */
@@ -100,15 +111,26 @@ public final class PeerServices implements AutoCloseable {
     context.maintain("Loading the peer certificate", network::refreshCertificate);
     context.maintain("Updating subscriptions", receiving.subscriptions::updateDocuments);
     context.maintain("Fetching subscribed documents", polling::fetchNext);
-    context.maintain(
+    maintainDht(
         "Announcing heads",
         () -> {
           if (!hasOnlyReplicatingPeer()) {
             providedHeads.announce();
           }
         });
-    context.maintain("Searching for subscribers", topicPeers::search);
-    context.maintain("Searching for pending commits", pending::search);
+    maintainDht("Searching for subscribers", topicPeers::search);
+    maintainDht("Searching for pending commits", pending::search);
+  }
+
+  /** Runs a job only while every connected peer may learn the keys that it names in the DHT. */
+  private void maintainDht(String name, Runnable job) {
+    links.context.maintain(
+        name,
+        () -> {
+          if (!links.context.rules().get().needsAdmissions()) {
+            job.run();
+          }
+        });
   }
 
   /**

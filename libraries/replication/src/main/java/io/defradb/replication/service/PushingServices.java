@@ -56,6 +56,7 @@ final class PushingServices implements AutoCloseable {
   final KeeperAudit audit;
   private final Retention retention;
   private final NetworkRetention keepers;
+  private volatile Runnable onPolicy = () -> {};
 
   PushingServices(PeerContext context, TransportServices transport, ReceivingServices receiving) {
     Host host = context.host();
@@ -181,7 +182,8 @@ final class PushingServices implements AutoCloseable {
             () -> transport.views.rules().members(),
             recovery::holdsEvictions,
             recovery::restoredSeq,
-            truncated::hold);
+            truncated::hold,
+            () -> onPolicy.run());
     erasure.start();
     var keeper =
         new KeeperServer(
@@ -190,6 +192,11 @@ final class PushingServices implements AutoCloseable {
             audit::noteRemoval);
     List.of(clones, new PullServer(changes), keeper, erasure.server())
         .forEach(transport.protocols::serve);
+  }
+
+  /** Sets the listener for changes of the keepers. It may read the store. */
+  void onPolicy(Runnable listener) {
+    onPolicy = listener;
   }
 
   /** Lets retention dial its keepers. A fleet must check the host's connections by now. */

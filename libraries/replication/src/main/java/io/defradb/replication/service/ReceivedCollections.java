@@ -5,8 +5,10 @@ import io.defradb.db.merge.MergeQueue;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.libp2p.protocol.gossipsub.Standing;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.gate.Admission;
+import io.defradb.replication.gate.PeerRules;
 import io.defradb.replication.protocol.batch.BatchServer;
 import io.defradb.replication.protocol.push.BundleIntake.CommitBundle;
 import io.defradb.replication.protocol.push.PushLog;
@@ -14,15 +16,23 @@ import io.defradb.schema.CollectionVersion;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Rejects the pushes of collections that {@link Admission#admitsOffer} excludes. */
-record ReceivedCollections(PeerContext context) {
+/**
+ * Rejects a push before anything is fetched: if the peer is not admitted to its collection, or if
+ * {@link Admission#admitsOffer} excludes it. The push fails, so that a Go node repeats it, too.
+ *
+ * @param isSelective whether an application names its collections
+ */
+record ReceivedCollections(PeerContext context, boolean isSelective) {
 
   /** Fails unless a peer may push the commits of a collection. */
   CompletionStage<?> check(PeerId peer, String collectionId) {
-    return CompletableFuture.runAsync(() -> require(peer, collectionId), context.workers());
+    PeerRules rules = context.rules().get();
+    return isSelective || (rules.needsAdmissions() && rules.standing(peer) != Standing.FULL)
+        ? CompletableFuture.runAsync(() -> require(peer, collectionId), context.workers())
+        : CompletableFuture.completedFuture(true);
   }
 
-  /** Fails with COLLECTION_NOT_FOUND unless a peer may send an encoded {@link PushLog}. */
+  /** Fails unless a peer may send an encoded {@link PushLog}. */
   CompletionStage<Void> check(PeerId peer, Bytes message) {
     return CompletableFuture.runAsync(
         () -> require(peer, PushLog.decode(message).collectionId()), context.workers());
@@ -39,8 +49,12 @@ record ReceivedCollections(PeerContext context) {
   private void require(PeerId peer, String collectionId) {
     try (Transaction transaction = context.database().begin(true)) {
       CollectionVersion collection = MergeQueue.collection(transaction.catalog(), collectionId);
-      if (!context.rules().get().admission().admitsOffer(peer, collection)) {
-        throw rejection();
+      PeerRules rules = context.rules().get();
+      if (!rules.admission().admitsOffer(peer, collection)) {
+        throw rules
+            .refusal(peer, collection)
+            .map(message -> new DefraException(ErrorCode.NOT_ADMITTED, message))
+            .orElseGet(ReceivedCollections::rejection);
       }
     }
   }

@@ -4,10 +4,12 @@ import io.defradb.acp.Principal;
 import io.defradb.db.Database;
 import io.defradb.db.merge.MergeLimits;
 import io.defradb.db.merge.MergeQueue;
+import io.defradb.document.DocId;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.libp2p.protocol.gossipsub.Standing;
 import io.defradb.libp2p.protocol.gossipsub.TopicMessage;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.DocumentHeads;
@@ -26,10 +28,12 @@ import io.defradb.replication.job.retention.ReturnsForWrites;
 import io.defradb.replication.job.used.UsedDocuments;
 import io.defradb.replication.protocol.batch.BatchServer;
 import io.defradb.replication.protocol.docsync.DocumentSync;
+import io.defradb.replication.protocol.docsync.PeerHeads;
 import io.defradb.replication.protocol.docsync.SentCommits;
 import io.defradb.replication.protocol.fieldkey.FieldKeyExchange;
 import io.defradb.replication.protocol.fieldkey.KeyContext;
 import io.defradb.replication.protocol.headexchange.UnappliedDocuments;
+import io.defradb.replication.protocol.push.PushLog;
 import io.defradb.replication.protocol.push.PushLogReceiver;
 import io.defradb.replication.protocol.push.PushLogServer;
 import io.defradb.replication.protocol.rights.RightsExchange;
@@ -38,6 +42,7 @@ import io.defradb.replication.protocol.topic.SubscribedTopics;
 import io.defradb.schedule.Scheduler;
 import io.defradb.schedule.Workers;
 import io.defradb.schema.CollectionVersion;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -49,6 +54,9 @@ import java.util.concurrent.Executor;
  * the head exchange.
  */
 final class ReceivingServices implements ConnectionListener, AutoCloseable {
+
+  /** Time within which a peer merges a commit whose announcement it has forwarded. */
+  private static final Duration FORWARDER_LIMIT = Duration.ofSeconds(2);
 
   final Warnings warnings;
   final MergeQueue merges;
@@ -70,6 +78,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
   final HeadExchange headExchange;
   final RightsExchange rights;
   private final Views views;
+  private final PeerHeads heads;
   private final FieldKeyExchange fieldKeys;
 
   /** Creates the services. {@code isSelective} is true if an application names its collections. */
@@ -79,6 +88,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
     Executor workers = context.workers();
     Scheduler scheduler = context.scheduler();
     views = transport.views;
+    heads = transport.heads;
     ProtocolRegistry protocols = transport.protocols;
     String did = context.settings().policy().did();
     warnings = new Warnings(database, scheduler, context.clock());
@@ -116,6 +126,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
             () ->
                 host.connectedPeers()
                     .forEach(peer -> transport.reconcilers.note(peer, Occasion.DOUBT)),
+            peer -> views.rules().isAdmitted(peer),
             workers);
     database.useEvictedWrites(new ReturnsForWrites(returns));
     filter = new FetchFilter(returns, warnings, context.clock(), FetchFilter.Source.COMPARISON);
@@ -137,7 +148,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
             PushLogReceiver.CIDS_MAX);
     unapplied = new UnappliedDocuments(transport.client);
     sentCommits = new SentCommits(transport.client);
-    received = new ReceivedCollections(context);
+    received = new ReceivedCollections(context, isSelective);
     BatchServer.Intake intake = receiver.bundles()::receive;
     batches =
         new BatchServer(
@@ -186,11 +197,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
                 scheduler),
             context.events(),
             transport.topicSettings.documentsMax());
-    var pushes =
-        new PushLogServer(
-            receiver,
-            isSelective ? received::check : (peer, id) -> CompletableFuture.completedFuture(id),
-            transport::isMember);
+    var pushes = new PushLogServer(receiver, received::check, transport::isMember);
     List.of(pushes, unapplied, sentCommits, rights.server(), documentSync.server())
         .forEach(protocols::serve);
     fieldKeys.servers().forEach(protocols::serve);
@@ -200,9 +207,27 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
   }
 
   CompletionStage<Bytes> receiveAnnounced(TopicMessage message) {
+    if (!message.author().equals(message.sender())
+        && views.rules().standing(message.author()) != Standing.FULL) {
+      return receiveForwarded(PushLog.decode(message.data()), message.sender());
+    }
     return receiver
         .receiveAnnounced(message.data(), message.sender(), message.author())
         .thenApply(done -> Bytes.EMPTY);
+  }
+
+  /**
+   * Receives the commit of an author that this node has not named, once the forwarding peer has
+   * merged it. It then counts as a push of that peer, so forwarding alone grants nothing.
+   */
+  private CompletionStage<Bytes> receiveForwarded(PushLog log, PeerId sender) {
+    DocId docId = log.docId();
+    return docId == null
+        ? CompletableFuture.completedFuture(Bytes.EMPTY)
+        : heads
+            .await(sender, docId, log.cid(), FORWARDER_LIMIT)
+            .thenCompose(merged -> receiver.receive(log, sender))
+            .thenApply(problems -> Bytes.EMPTY);
   }
 
   CompletionStage<Bytes> receiveIfAdmitted(TopicMessage message) {

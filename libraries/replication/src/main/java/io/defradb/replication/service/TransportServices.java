@@ -101,6 +101,7 @@ final class TransportServices implements AutoCloseable {
             : null;
     requestTracker = new BlockRequestTracker(host.loop());
     bitswap = protocols.serveBitswap(requestTracker::watching);
+    bitswap.limitSearch(peer -> views.rules().isAdmitted(peer));
     subDags = new SubDags(host, pacer);
     subDags.servers().forEach(protocols::serve);
     protocols.serve(identities);
@@ -116,13 +117,20 @@ final class TransportServices implements AutoCloseable {
     var gossip =
         new GossipSub(
             context.host(), context.key(), firstSeqno, context.random(), GossipSettings.DEFAULT);
-    gossip.limitToOneHop(() -> !context.rules().get().allowsBroadcast());
+    gossip.limit(peer -> context.rules().get().standing(peer));
     return gossip;
   }
 
   /** Returns whether a peer is a member of this node's fleet that enforces the policies itself. */
   boolean isMember(PeerId peer) {
     return views.rules().members().sharesRights(peer);
+  }
+
+  /** See {@link GossipSub#include}. */
+  void includeInGossip(PeerId peer) {
+    if (gossip != null) {
+      gossip.include(peer);
+    }
   }
 
   KeySource keySource() {

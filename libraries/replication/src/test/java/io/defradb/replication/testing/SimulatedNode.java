@@ -36,6 +36,7 @@ import io.defradb.multiformats.Cid;
 import io.defradb.replication.PeerInfo;
 import io.defradb.replication.Replication;
 import io.defradb.replication.ReplicatorTarget;
+import io.defradb.replication.gate.AdmittedPeers;
 import io.defradb.replication.gate.OpenRules;
 import io.defradb.replication.gate.PeerRules;
 import io.defradb.replication.job.provider.BlockProviders;
@@ -58,6 +59,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -100,6 +102,9 @@ public class SimulatedNode {
   private @Nullable SimulatedProcess started;
 
   private Supplier<PeerRules> rules = () -> OpenRules.DEFAULT;
+  private boolean hasAdmissions;
+  private boolean isAlone;
+  private @Nullable AdmittedPeers admitted;
   private boolean isForgetting;
   private @Nullable SimulatedRetention background;
 
@@ -172,12 +177,13 @@ public class SimulatedNode {
             proof == Proof.SIGNED && signs ? identity.privateKey() : null,
             clock,
             protection);
-    Transport transport = network.transport(name);
+    Transport own = network.transport(name);
+    Transport tapped = sent == null ? own : new WireTap(own, sent);
     var host =
         new NetworkHost(
             id(),
             process,
-            List.of(sent == null ? transport : new WireTap(transport, sent)),
+            List.of(isAlone ? new DistantTransport(tapped) : tapped),
             List.of(new PlainSecurity(id())),
             new Yamux(YamuxSettings.DEFAULT),
             HostSettings.DEFAULT);
@@ -187,17 +193,20 @@ public class SimulatedNode {
     background =
         new SimulatedRetention(
             process, replica, clock, isForgetting ? random : new Random(name.hashCode()));
+    Supplier<PeerRules> created = createRules(replica, key, identity);
+    admitted = hasAdmissions ? new AdmittedPeers(replica.database(), host, created) : null;
     var services =
         new PeerServices(
             met,
             process.workers(),
             new ReplicationSettings(
                 topics, retries, new PeerPolicy(identity, proof != Proof.NONE, hasKeyExchange)),
-            createRules(replica, key, identity),
+            admitted == null ? created : admitted::rules,
             key,
             background.served,
             clock,
             random);
+    Optional.ofNullable(admitted).ifPresent(services::attach);
     running =
         new RunningServices(replica, host, met, services, new PushLogSender(new RpcClient(host)));
     if (isPlain) {
@@ -256,6 +265,20 @@ public class SimulatedNode {
 
   public Feed feed() {
     return Objects.requireNonNull(background).feed;
+  }
+
+  /**
+   * Uses the default rules of a server from the next start on, instead of the open ones.
+   *
+   * @param isAloneOnItsMachine whether all peers count as peers on other machines
+   */
+  public void useAdmissions(boolean isAloneOnItsMachine) {
+    hasAdmissions = true;
+    isAlone = isAloneOnItsMachine;
+  }
+
+  public AdmittedPeers admitted() {
+    return Objects.requireNonNull(admitted);
   }
 
   /** Sets what the node shares outside a fleet, from the next start on. */

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 /**
  * Implements the bitswap protocol on a libp2p host: fetches content-addressed blocks from peers by
@@ -67,6 +68,14 @@ public final class Bitswap implements BlockExchange, AutoCloseable {
   public BlockSession session(List<PeerId> preferred) {
     return new Session(
         new Fetch.Group(preferred.stream().filter(peer -> !peer.equals(host.id())).toList()));
+  }
+
+  /**
+   * Selects the peers that are asked for blocks which the preferred peers lack, because a CID
+   * confirms guessed content. {@code selected} is called on the host's event loop.
+   */
+  public void limitSearch(Predicate<PeerId> selected) {
+    loop.execute(() -> wantList.limitSearch(selected));
   }
 
   public BitswapStats stats() {

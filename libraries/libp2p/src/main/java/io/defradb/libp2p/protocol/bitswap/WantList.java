@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +38,7 @@ final class WantList {
   private final Map<Cid, BlockSearch> searches = new LinkedHashMap<>();
   private final FetchQueue queue;
   private final Set<PeerId> peers = new LinkedHashSet<>();
+  private Predicate<PeerId> isSearched = peer -> true;
   private int nextPriority = Integer.MAX_VALUE;
 
   /** Creates a want list. {@code clock} returns monotonic nanoseconds. */
@@ -170,9 +172,14 @@ final class WantList {
     }
   }
 
+  /** See {@link Bitswap#limitSearch}. */
+  void limitSearch(Predicate<PeerId> selected) {
+    isSearched = selected;
+  }
+
   /** Adds a peer that supports the protocol and asks it for the blocks that others lack. */
   void peerAdded(PeerId peer) {
-    if (peers.add(peer)) {
+    if (peers.add(peer) && isSearched.test(peer)) {
       for (BlockSearch blockSearch : searches.values()) {
         BlockSearch.PeerRequest request = blockSearch.requests().get(peer);
         boolean isRequested = request != null && request.state() != BlockSearch.State.DONT_HAVE;
@@ -311,7 +318,8 @@ final class WantList {
     blockSearch.broadcast(now);
     for (PeerId peer : peers) {
       BlockSearch.PeerRequest request = blockSearch.requests().get(peer);
-      if (request == null || request.state() != BlockSearch.State.WANT_BLOCK_SENT) {
+      if ((request == null || request.state() != BlockSearch.State.WANT_BLOCK_SENT)
+          && isSearched.test(peer)) {
         request(blockSearch, peer, BlockSearch.State.WANT_HAVE_SENT, now);
       }
     }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -106,16 +107,17 @@ final class Gossip {
   }
 
   /** Advertises recent messages to some peers outside each mesh. */
-  void heartbeat() {
+  void heartbeat(Predicate<GossipPeer> isServed) {
     for (Map.Entry<String, List<Bytes>> news : cache.gossip().entrySet()) {
-      advertise(news.getKey(), news.getValue());
+      advertise(news.getKey(), news.getValue(), isServed);
     }
     cache.shift();
   }
 
-  private void advertise(String topic, List<Bytes> ids) {
+  private void advertise(String topic, List<Bytes> ids, Predicate<GossipPeer> isServed) {
     List<GossipPeer> others = new ArrayList<>(index.peers(topic));
     others.removeIf(peer -> !peer.protocol().hasMesh() || meshes.peers(topic).contains(peer));
+    others.removeIf(isServed.negate());
     Collections.shuffle(others, random);
     int count =
         Math.max(settings.gossipPeersMin(), (int) (settings.gossipFactor() * others.size()));

@@ -3,11 +3,10 @@ package io.defradb.libp2p.protocol.gossipsub;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
@@ -32,7 +31,7 @@ final class GossipRouter {
   private final Fanouts fanouts;
   private final Gossip gossip;
   private final Map<PeerId, GossipPeer> peers = new HashMap<>();
-  private BooleanSupplier isOneHop = () -> false;
+  private Function<PeerId, Standing> standings = peer -> Standing.FULL;
 
   /** Creates a router. {@code clock} returns monotonic nanoseconds. */
   GossipRouter(
@@ -56,9 +55,22 @@ final class GossipRouter {
     this.gossip = new Gossip(settings, index, meshes, seen, output, random);
   }
 
-  /** See {@link GossipSub#limitToOneHop}. */
-  void limitToOneHop(BooleanSupplier condition) {
-    isOneHop = condition;
+  /** See {@link GossipSub#limit}. */
+  void limit(Function<PeerId, Standing> other) {
+    standings = other;
+  }
+
+  private boolean isFull(GossipPeer peer) {
+    return standings.apply(peer.id()) == Standing.FULL;
+  }
+
+  /** See {@link GossipSub#include}. */
+  void include(PeerId id) {
+    GossipPeer peer = peers.get(id);
+    if (peer != null) {
+      startAnew(id);
+      output.arrived(id, Set.copyOf(peer.topics()));
+    }
   }
 
   /** Adds a peer that supports the protocol and sends it all subscriptions. */
@@ -163,7 +175,7 @@ final class GossipRouter {
         output.meet(peer.id(), prune.peers());
       }
     }
-    if (!isOneHop.getAsBoolean()) {
+    if (isFull(peer)) {
       gossip.offered(peer, control.ihave());
       gossip.asked(peer, control.iwant());
     }
@@ -185,10 +197,12 @@ final class GossipRouter {
    */
   boolean arrived(PeerId from, SignedMessage message) {
     Bytes id = message.id();
+    Standing standing = standings.apply(from);
     boolean isNew =
         meshes.isJoined(message.topic())
             && !message.from().equals(self.bytes())
-            && (!isOneHop.getAsBoolean() || message.from().equals(from.bytes()))
+            && (standing == Standing.FULL
+                || (standing == Standing.DIRECT && message.from().equals(from.bytes())))
             && seen.add(id, clock.getAsLong());
     GossipPeer sender = peers.get(from);
     if (isNew && sender != null) {
@@ -199,28 +213,39 @@ final class GossipRouter {
 
   /** Forwards a message that passed validation. */
   void accepted(PeerId from, SignedMessage message) {
-    if (isOneHop.getAsBoolean()) {
+    if (standings.apply(from) != Standing.FULL) {
       return;
     }
     Bytes id = message.id();
     gossip.remember(id, message);
-    sendAll(targets(message.topic(), false), id, message, peers.get(from));
+    Set<GossipPeer> targets = targets(message.topic(), false);
+    targets.removeIf(peer -> !isFull(peer));
+    sendAll(targets, id, message, peers.get(from));
   }
 
   /** Sends an own message to the selected peers and returns their number. */
   int publish(SignedMessage message, Predicate<PeerId> isMeant) {
     Bytes id = message.id();
     seen.add(id, clock.getAsLong());
-    Set<GossipPeer> others = new HashSet<>(index.peers(message.topic()));
-    others.removeIf(peer -> isMeant.test(peer.id()));
-    boolean isDirect = isOneHop.getAsBoolean();
-    // The next heartbeat advertises a remembered message to all subscribers.
-    if (others.isEmpty() && !isDirect) {
+    Set<GossipPeer> targets = new LinkedHashSet<>(targets(message.topic(), settings.isFlooding()));
+    Set<GossipPeer> subscribers = index.peers(message.topic());
+    boolean isAnyFull = false;
+    boolean isForAllFull = true;
+    for (GossipPeer peer : subscribers) {
+      Standing standing = standings.apply(peer.id());
+      boolean isRecipient = standing != Standing.EXCLUDED && isMeant.test(peer.id());
+      if (!isRecipient) {
+        targets.remove(peer);
+      } else if (standing == Standing.DIRECT) {
+        targets.add(peer);
+      }
+      isAnyFull |= standing == Standing.FULL;
+      isForAllFull &= isRecipient || standing != Standing.FULL;
+    }
+    // The next heartbeat advertises a remembered message to all subscribers with full standing.
+    if (isForAllFull && (isAnyFull || subscribers.isEmpty())) {
       gossip.remember(id, message);
     }
-    Set<GossipPeer> targets =
-        new LinkedHashSet<>(targets(message.topic(), isDirect || settings.isFlooding()));
-    targets.removeAll(others);
     return sendAll(targets, id, message, null);
   }
 
@@ -260,7 +285,7 @@ final class GossipRouter {
     peers.values().forEach(GossipPeer::heartbeat);
     meshes.heartbeat();
     fanouts.heartbeat(now);
-    gossip.heartbeat();
+    gossip.heartbeat(this::isFull);
     seen.forgetOld(now);
   }
 

@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -147,13 +147,17 @@ public final class GossipSub implements PubSub, AutoCloseable {
     return ask(() -> router.peers(topic));
   }
 
-  /**
-   * Keeps messages between their author and its recipients while a condition holds. This host then
-   * forwards no message, ignores forwarded ones, and neither offers nor serves cached ones. The
-   * condition is tested on the host's event loop.
-   */
-  public void limitToOneHop(BooleanSupplier condition) {
-    loop.execute(() -> router.limitToOneHop(condition));
+  /** Limits the gossip with each peer. {@code standings} is called on the host's event loop. */
+  public void limit(Function<PeerId, Standing> standings) {
+    loop.execute(() -> {
+      router.limit(standings);
+      output.exclude(peer -> standings.apply(peer) == Standing.EXCLUDED);
+    });
+  }
+
+  /** Sends all subscriptions to a peer that may have been excluded until now. */
+  public void include(PeerId peer) {
+    loop.execute(() -> decide(() -> router.include(peer)));
   }
 
   @Override

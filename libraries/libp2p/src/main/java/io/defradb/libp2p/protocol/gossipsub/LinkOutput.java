@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Queues the gossipsub router's outgoing messages and control messages in the send queues of the
@@ -25,6 +26,7 @@ final class LinkOutput implements GossipOutput {
   private final GossipStats stats;
   private final Set<GossipLink> changed = new LinkedHashSet<>();
   private final List<PubSub.NewPeerListener> listeners = new CopyOnWriteArrayList<>();
+  private Predicate<PeerId> isExcluded = peer -> false;
 
   LinkOutput(
       Map<PeerId, GossipLink> links,
@@ -41,6 +43,10 @@ final class LinkOutput implements GossipOutput {
     listeners.add(listener);
   }
 
+  void exclude(Predicate<PeerId> peers) {
+    isExcluded = peers;
+  }
+
   void flush() {
     changed.forEach(GossipLink::flush);
     changed.clear();
@@ -48,7 +54,7 @@ final class LinkOutput implements GossipOutput {
 
   private void tell(PeerId peer, Consumer<Outbox> what) {
     GossipLink link = links.get(peer);
-    if (link != null) {
+    if (link != null && !isExcluded.test(peer)) {
       what.accept(link.outbox());
       changed.add(link);
     }

@@ -82,6 +82,11 @@ final class TcpPipe extends ChannelInboundHandlerAdapter implements Pipe {
   }
 
   @Override
+  public boolean isProxied() {
+    return channel.hasAttr(SocketLayer.PROXIED);
+  }
+
+  @Override
   public void read(PipeReader reader) {
     input.read(reader);
   }

@@ -36,6 +36,7 @@ record ServerLayer(WebSocketAddress own, Optional<Supplier<SSLEngine>> tls) impl
     }
     handlers.addLast(
         new HttpObjectAggregator(HTTP_BODY_BYTES_MAX),
+        new ProxyDetector(),
         new WebSocketServerProtocolHandler(
             WebSocketServerProtocolConfig.newBuilder()
                 .websocketPath(EVERY_PATH)

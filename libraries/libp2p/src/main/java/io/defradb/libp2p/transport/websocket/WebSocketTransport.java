@@ -5,6 +5,7 @@ import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.transport.Pipe;
 import io.defradb.libp2p.transport.Transport;
+import io.defradb.libp2p.transport.tcp.SocketLayer;
 import io.defradb.libp2p.transport.tcp.TcpSockets;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -95,6 +96,7 @@ public final class WebSocketTransport implements Transport {
   public void adopt(UpgradedConnection connection, Consumer<Pipe> accepted) {
     var own = WebSocketAddress.of(Multiaddr.parse("/ip4/0.0.0.0/tcp/0/ws")).orElseThrow();
     Channel channel = connection.channel();
+    channel.attr(SocketLayer.PROXIED).set(true); // a proxy need not reveal itself
     accepted.accept(
         sockets.adopt(channel, connection.client(), new ServerLayer(own, Optional.empty())));
     HttpRequest head = connection.request();

@@ -9,6 +9,7 @@ import io.defradb.multiformats.Bytes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -113,6 +114,37 @@ class GossipRouterTest {
   }
 
   @Test
+  void givenPeersOfEachStanding_whenMessagesArrive_thenTheyAreForwardedOnlyAmongTheFullOnes() {
+    router.join("t");
+    PeerId author = add("author", GossipProtocol.FLOODSUB);
+    PeerId full = add("full", GossipProtocol.FLOODSUB);
+    PeerId direct = add("direct", GossipProtocol.FLOODSUB);
+    PeerId excluded = add("excluded", GossipProtocol.FLOODSUB);
+    router.limit(
+        Map.of(
+                author,
+                Standing.FULL,
+                full,
+                Standing.FULL,
+                direct,
+                Standing.DIRECT,
+                excluded,
+                Standing.EXCLUDED)
+            ::get);
+    output.words.clear();
+
+    var ofExcluded = new MessageSigner(MemoryHosts.key("excluded"), 1).sign("t", Bytes.EMPTY);
+    assertThat(router.arrived(excluded, ofExcluded)).isFalse();
+    router.accepted(direct, new MessageSigner(MemoryHosts.key("direct"), 1).sign("t", Bytes.EMPTY));
+    assertThat(output.count("send")).isZero();
+    router.accepted(author, message(1));
+    assertThat(output.count("send")).isOne();
+
+    var own = new MessageSigner(MemoryHosts.key("self"), 1).sign("t", Bytes.EMPTY);
+    assertThat(router.publish(own, peer -> true)).isEqualTo(3);
+  }
+
+  @Test
   void givenOneHop_whenMessagesPassOrAreRequested_thenOnlyAnOwnOneReachesItsRecipient() {
     router.join("t");
     PeerId author = add("author", GossipProtocol.MESHSUB_1_1);
@@ -120,7 +152,7 @@ class GossipRouterTest {
     var own = new MessageSigner(MemoryHosts.key("self"), 1);
     SignedMessage cached = own.sign("t", Bytes.utf8("before"));
     router.publish(cached, peer -> true);
-    router.limitToOneHop(() -> true);
+    router.limit(peer -> Standing.DIRECT);
     output.words.clear();
 
     assertThat(router.arrived(other, message(1))).isFalse();

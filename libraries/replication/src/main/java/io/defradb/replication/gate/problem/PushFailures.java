@@ -7,8 +7,10 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.transport.LinkException;
 import io.defradb.replication.Problem;
+import io.defradb.replication.gate.Refusals;
 import io.defradb.storage.KeyValueStore;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,10 @@ public final class PushFailures {
     String text = text(failure);
     if (LinkException.find(failure).isPresent()) {
       return ofConnection(failure);
+    }
+    Optional<String> refusal = Refusals.find(text);
+    if (refusal.isPresent()) {
+      return Problem.ofConnection(Notice.NOT_ADMITTED, refusal.get());
     }
     Matcher mergeType = MERGE_TYPE.matcher(text);
     if (mergeType.find()) {

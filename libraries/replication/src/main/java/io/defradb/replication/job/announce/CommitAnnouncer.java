@@ -8,6 +8,7 @@ import io.defradb.db.log.LogReader;
 import io.defradb.db.log.Origin;
 import io.defradb.event.EventBus;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.libp2p.protocol.gossipsub.Standing;
 import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
@@ -176,13 +177,16 @@ public final class CommitAnnouncer implements AutoCloseable {
             transaction.catalog().byVersionId(entry.schemaVersionId()).orElse(null);
         PeerRules.Audience audience =
             connectedSubscribers.rules().audience(transaction, collection, entry.docId());
-        if (audience == PeerRules.Audience.READERS) {
+        boolean isGossiped = audience != PeerRules.Audience.READERS;
+        if (!isGossiped || (collection != null && connectedSubscribers.rules().needsAdmissions())) {
           changes.add(
-              new DirectAnnouncements.Change(LoggedCollection.id(transaction, entry), entry));
-        } else if (collection != null && !(entry.origin() instanceof Origin.Remote)) {
+              new DirectAnnouncements.Change(
+                  LoggedCollection.id(transaction, entry), entry, isGossiped));
+        }
+        if (isGossiped && collection != null && !(entry.origin() instanceof Origin.Remote)) {
           unbuilt.add(
               new OwnCommit(
-                  new DirectAnnouncements.Change(collection.collectionId(), entry),
+                  new DirectAnnouncements.Change(collection.collectionId(), entry, true),
                   audience == PeerRules.Audience.EVERYBODY,
                   Set.copyOf(unannounced)));
         }
@@ -218,12 +222,16 @@ public final class CommitAnnouncer implements AutoCloseable {
   }
 
   private CompletionStage<Void> publish() {
-    List<Announcement> messages =
-        connectedSubscribers.rules().allowsBroadcast() ? List.copyOf(batch) : List.of();
+    PeerRules rules = connectedSubscribers.rules();
+    List<Announcement> messages = rules.allowsBroadcast() ? List.copyOf(batch) : List.of();
+    Predicate<PeerId> isFull = peer -> rules.standing(peer) == Standing.FULL;
     batch.clear();
     return CompletableFuture.allOf(
         messages.stream()
-            .map(one -> topics.publish(one.id, one.message, one.isRecipient).toCompletableFuture())
+            .map(one ->
+                topics
+                    .publish(one.id, one.message, one.isRecipient.and(isFull))
+                    .toCompletableFuture())
             .toArray(CompletableFuture[]::new));
   }
 

@@ -7,6 +7,7 @@ import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.Origin;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.libp2p.protocol.gossipsub.Standing;
 import io.defradb.replication.protocol.push.PushLog;
 import io.defradb.replication.protocol.topic.CommitTopics;
 import java.util.HashSet;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -32,8 +34,12 @@ record DirectAnnouncements(
     PeerId self,
     ConnectedSubscribers subscribers,
     Executor workers) {
-  /** A log entry with the ID of its collection. */
-  record Change(String collectionId, LogEntry entry) {
+  /**
+   * A log entry with the ID of its collection.
+   *
+   * @param isGossiped whether gossip may carry it among the peers that have every collection
+   */
+  record Change(String collectionId, LogEntry entry, boolean isGossiped) {
     /** Returns the DocID, or the collection ID for a commit of the collection itself. */
     String chain() {
       DocId docId = entry.docId();
@@ -55,7 +61,7 @@ record DirectAnnouncements(
     return topics
         .subscribers(changes.stream().flatMap(Change::ids).toList())
         .thenCompose(found ->
-            changes.stream().noneMatch(it -> it.isSubscribed(found))
+            changes.stream().allMatch(it -> recipients(it, found).isEmpty())
                 ? CompletableFuture.completedFuture(null)
                 : CompletableFuture.runAsync(() -> push(changes, found), workers));
   }
@@ -63,17 +69,35 @@ record DirectAnnouncements(
   private void push(List<Change> changes, Function<String, Set<PeerId>> found) {
     try (Transaction transaction = database.beginSynced()) {
       for (Change change : changes) {
-        Set<PeerId> peers = new HashSet<>(found.apply(change.collectionId));
-        peers.addAll(found.apply(change.chain()));
-        if (change.entry.origin() instanceof Origin.Remote remote) {
-          peers.removeIf(peer -> peer.toString().equals(remote.peerId()));
-        }
+        Set<PeerId> peers = recipients(change, found);
+        transaction
+            .catalog()
+            .activeById(change.collectionId)
+            .ifPresent(
+                it -> peers.removeIf(peer -> subscribers.rules().refusal(peer, it).isPresent()));
         if (!peers.isEmpty()) {
           log(transaction.commits(), change)
               .ifPresent(log -> peers.forEach(peer -> call(peer, log)));
         }
       }
     }
+  }
+
+  /** Returns the subscribers that gossip does not inform. */
+  private Set<PeerId> recipients(Change change, Function<String, Set<PeerId>> found) {
+    Set<PeerId> peers = new HashSet<>(found.apply(change.collectionId));
+    peers.addAll(found.apply(change.chain()));
+    Predicate<PeerId> isFull = peer -> subscribers.rules().standing(peer) == Standing.FULL;
+    boolean isGossiped = change.isGossiped;
+    if (!peers.isEmpty() && change.entry.origin() instanceof Origin.Remote remote) {
+      PeerId sender = PeerId.parse(remote.peerId());
+      peers.remove(sender);
+      isGossiped &= isFull.test(sender);
+    }
+    if (isGossiped) {
+      peers.removeIf(isFull);
+    }
+    return peers;
   }
 
   private void call(PeerId peer, PushLog log) {

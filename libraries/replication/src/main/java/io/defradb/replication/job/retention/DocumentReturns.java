@@ -12,6 +12,7 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerAddresses;
+import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.DocumentHeads;
 import io.defradb.replication.FetchedDocument;
 import io.defradb.replication.Sharing;
@@ -31,6 +32,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Brings evicted documents back with the history that they had. Its methods read and write the
@@ -46,6 +48,7 @@ public record DocumentReturns(
     Retention retention,
     DocumentFetcher fetcher,
     Runnable checkPeers,
+    Predicate<PeerId> isAdmitted,
     Executor workers) {
   private static final int PEERS_MAX = 8;
 
@@ -68,6 +71,7 @@ public record DocumentReturns(
     List<PeerAddresses> keepers = keepers(collection);
     if (keepers.isEmpty()) {
       return host.connectedPeers().stream()
+          .filter(isAdmitted)
           .limit(PEERS_MAX)
           .map(peer -> new PeerAddresses(peer, List.of()))
           .toList();

@@ -40,6 +40,7 @@ import java.util.function.ToLongFunction;
  * @param isRecovering tests whether a replicator's target may still return lost commits
  * @param restoredSeq see {@link RetentionPeers#restoredSeq}
  * @param recreatedKeys holds the created keys that this node may have written before
+ * @param onPolicy is called when the keepers may have changed
  */
 public record NetworkRetention(
     Host host,
@@ -50,7 +51,8 @@ public record NetworkRetention(
     Supplier<Members> members,
     Predicate<PeerId> isRecovering,
     ToLongFunction<Transaction> restoredSeq,
-    BiFunction<Transaction, CollectionVersion, Optional<Hold>> recreatedKeys)
+    BiFunction<Transaction, CollectionVersion, Optional<Hold>> recreatedKeys,
+    Runnable onPolicy)
     implements RetentionPeers {
 
   @Override
@@ -118,6 +120,7 @@ public record NetworkRetention(
 
   @Override
   public void audit() {
+    onPolicy.run();
     keeperAudit.request();
   }
 

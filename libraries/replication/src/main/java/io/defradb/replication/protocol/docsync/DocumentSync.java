@@ -61,9 +61,9 @@ public record DocumentSync(
 
   /**
    * Requests documents from all connected peers and fetches them. Completes when all requested
-   * documents were found and fetched, or at the timeout if at least one was. The timeout is
-   * extended while data moves to or from a peer that is sending a document. Fails with PEER_TIMEOUT
-   * ({@code timeout while syncing doc}) if no peer had any, or with the error of the last fetch.
+   * documents were found and fetched. The timeout is extended while data moves to or from a peer
+   * that is sending a document. Fails with PEER_TIMEOUT ({@code timeout while syncing doc}) if a
+   * document is missing then, or with the error of the last fetch.
    */
   public CompletionStage<Void> sync(String collectionId, List<DocId> docIds, Duration timeout) {
     var operation = new SyncOperation(collectionId, docIds, fetcher);

@@ -149,12 +149,28 @@ final class SyncOperation implements RequestReplyTopics.Listener {
   void timeOut() {
     Throwable reason;
     boolean hasAny;
+    List<String> absent;
     synchronized (this) {
+      absent =
+          pending.stream()
+              .filter(docId -> !reported.contains(docId))
+              .map(DocId::text)
+              .sorted()
+              .toList();
       reason = failures.isEmpty() ? null : failures.values().iterator().next();
       hasAny = !reported.isEmpty() && isIdle();
     }
-    if (reason == null && hasAny) {
+    if (reason == null && hasAny && absent.isEmpty()) {
       end.complete(null);
+    } else if (reason == null && hasAny) {
+      end.completeExceptionally(
+          new DefraException(
+              ErrorCode.PEER_TIMEOUT,
+              "timeout while syncing doc: no peer has some of the documents; the others have arrived",
+              "Missing",
+              absent.size(),
+              "First",
+              absent.get(0)));
     } else {
       end.completeExceptionally(
           reason != null

@@ -45,10 +45,11 @@ public record KeyContext(
         && rights(transaction, host.id(), collection).mayRequestKeys(did, docId, field);
   }
 
-  /** Returns the connected Java nodes. */
+  /** Returns the connected Java nodes, except those that are not admitted. */
   List<PeerId> peers() {
     return host.connectedPeers().stream()
         .filter(peer -> host.peers().protocols(peer).contains(SubDags.PROTOCOL))
+        .filter(gate.views().rules()::isAdmitted)
         .sorted()
         .toList();
   }

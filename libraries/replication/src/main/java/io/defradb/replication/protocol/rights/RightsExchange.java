@@ -168,7 +168,8 @@ public final class RightsExchange implements RightsSource, AutoCloseable {
     return merging.lookups().request(peer, collectionId, docId).thenApply(Optional::isPresent);
   }
 
-  private void follow(PeerId peer) {
+  /** Follows the rights of a connected peer, if the rules allow it. Does not block. */
+  public void follow(PeerId peer) {
     Follower follower = followers.get(peer);
     if (follower != null && context.views().rules().exchangesRights(peer)) {
       follower.follow();

@@ -4,6 +4,7 @@ import io.defradb.db.Catalog;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.ddl.SchemaImport;
+import io.defradb.ddl.SchemaOffer;
 import io.defradb.error.Causes;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -17,15 +18,21 @@ import java.util.concurrent.Executor;
 
 /** Imports the types of a peer with their version history. Thread-safe and non-blocking. */
 public record SchemaPuller(Host host, Database database, Executor workers) {
+  public static final String PROTOCOL = SchemaMessages.PROTOCOL;
 
   /**
    * Pulls types over an existing connection. Fails with UNSUPPORTED for a Go node, with FORBIDDEN,
    * and with the errors of streams and of {@link SchemaImport#apply}.
    */
   public CompletableFuture<SchemaImport.Result> pull(PeerId peer, SchemaImport.Request request) {
+    return request(peer, request.collections())
+        .thenApplyAsync(offer -> new SchemaImport(database).apply(offer, request), workers);
+  }
+
+  /** Requests types without importing them; no names = all. Fails like {@link #pull}. */
+  public CompletableFuture<SchemaOffer> request(PeerId peer, List<String> names) {
     return CompletableFuture.supplyAsync(
-            () -> SchemaMessages.request(request.collections(), database.read(SchemaPuller::known)),
-            workers)
+            () -> SchemaMessages.request(names, database.read(SchemaPuller::known)), workers)
         .thenCompose(message ->
             host.open(peer, List.of(SchemaMessages.PROTOCOL))
                 .thenCompose(stream ->
@@ -35,10 +42,7 @@ public record SchemaPuller(Host host, Database database, Executor workers) {
                         SchemaMessages.RESPONSE_BYTES_MAX,
                         SchemaMessages.TIMEOUT)))
         .exceptionallyCompose(failure -> CompletableFuture.failedFuture(explained(failure, peer)))
-        .thenApplyAsync(
-            response ->
-                new SchemaImport(database).apply(SchemaMessages.readResponse(response), request),
-            workers)
+        .thenApplyAsync(SchemaMessages::readResponse, workers)
         .toCompletableFuture();
   }
 

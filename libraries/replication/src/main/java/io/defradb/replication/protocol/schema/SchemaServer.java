@@ -16,7 +16,7 @@ public final class SchemaServer
   public Protocol<PeerAccess, SchemaMessages.Request> protocol() {
     var limits = new Protocol.Limits(SchemaMessages.REQUEST_BYTES_MAX, 32, 2);
     return Protocol.message(
-        SchemaMessages.PROTOCOL, limits, SchemaMessages::readRequest, Check.VIEW);
+        SchemaMessages.PROTOCOL, limits, SchemaMessages::readRequest, Check.TYPES);
   }
 
   @Override

@@ -32,16 +32,18 @@ public final class EmbeddedSyncProvider implements SyncProvider {
         settings.listenAddresses().stream().map(EmbeddedSyncProvider::address).toList();
     var store = new SyncStore(database.database());
     var named = new NamedCollections(settings);
-    var rules = new OpenRules(named, named, named);
+    var admitted = new SyncPeers(settings, new OpenRules(named, named, named));
     var services =
         new DeviceServices(
             database,
             store.peerKey(settings),
             new PeerPolicy(database.identity(), true, settings.hasKeyExchange()),
-            () -> rules);
+            admitted::rules);
 
     try {
-      var context = new SyncContext(database.database(), settings, services, store, new Signal());
+      admitted.attach(services.links());
+      var context =
+          new SyncContext(database.database(), settings, services, store, admitted, new Signal());
       var driver = new PeerDriver(context, peers);
       checkFilters(context);
       services.start(listening, settings.hasDiscovery());

@@ -11,9 +11,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,17 +26,22 @@ final class NamedPeer implements PeerRole {
   private final Multiaddr address;
   private final boolean hasId;
   private final boolean providesTypes;
+  private final Consumer<PeerId> onNamed;
   private volatile @Nullable PeerId id;
 
   /** IDs of the collections that the replicator pushes; {@code null} = it is not configured yet. */
   private @Nullable List<String> pushed;
 
-  NamedPeer(SyncContext context, Multiaddr address, boolean providesTypes) {
+  /** Creates the role. {@code onNamed} is given a peer that has responded for the first time. */
+  NamedPeer(
+      SyncContext context, Multiaddr address, boolean providesTypes, Consumer<PeerId> onNamed) {
+    this.onNamed = onNamed;
     this.context = context;
     this.address = address;
     this.providesTypes = providesTypes;
     this.hasId = address.last().protocol() == AddressProtocol.P2P;
     this.id = hasId ? new PeerId(address.last().value()) : context.store().peerAt(address);
+    Optional.ofNullable(id).ifPresent(context.admitted()::name);
   }
 
   @Override
@@ -58,6 +65,9 @@ final class NamedPeer implements PeerRole {
       context.store().setPeerAt(address, connection.remotePeer());
       id = connection.remotePeer();
       pushed = null;
+      if (context.admitted().name(connection.remotePeer())) {
+        onNamed.accept(connection.remotePeer());
+      }
     }
     return connection;
   }

@@ -10,6 +10,7 @@ import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.Problem;
 import io.defradb.replication.job.account.Destinations;
+import io.defradb.replication.job.follow.PeerProblems;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -62,9 +63,15 @@ final class PeerDriver extends SyncDriver {
         pending = Math.max(pending, countWith(link, report.unmerged()));
       }
       isCaughtUp &= report.isCaughtUp() && !isRecovering(link);
+      PeerId peer = link.role.id();
+      String refusal = peer == null ? null : links.refusal(peer).orElse(null);
+      if (refusal != null) { // the link's other problems follow from it
+        peers.add(String.valueOf(peer));
+        problems.add(link.state.problems.of(Notice.NOT_ADMITTED, "", "", refusal));
+        continue;
+      }
       problems.addAll(report.problems());
       warnings.addAll(report.warnings());
-      PeerId peer = link.role.id();
       if (peer != null && link.isConnected()) {
         peers.add(peer.toString());
         for (Problem problem : context.links().pushProblems(peer)) {
@@ -76,7 +83,23 @@ final class PeerDriver extends SyncDriver {
         }
       }
     }
+    warnings.addAll(rejectedPeers());
     return status(account, pending, List.copyOf(peers), isCaughtUp, problems, warnings);
+  }
+
+  /** Returns a warning for each connected peer that the application has not admitted. */
+  private List<SyncProblem> rejectedPeers() {
+    return context.admitted().refusals().remedies().entrySet().stream()
+        .filter(it -> context.links().host().isConnected(it.getKey()))
+        .filter(it -> !context.admitted().rules().isAdmitted(it.getKey()))
+        .map(it ->
+            new PeerProblems(it.getKey().toString())
+                .of(
+                    Notice.NOT_ADMITTED,
+                    "",
+                    "",
+                    "this database has not admitted the peer. If you trust it, " + it.getValue()))
+        .toList();
   }
 
   /** Counts a link's backlog together with documents that its peer has only acknowledged. */

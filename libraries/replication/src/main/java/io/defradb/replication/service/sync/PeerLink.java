@@ -15,9 +15,11 @@ import io.defradb.schedule.Backoff;
 import io.defradb.schedule.RetryTimer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 
 /**
@@ -40,6 +42,7 @@ final class PeerLink {
   private final SyncContext context;
   private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
   private final RetryTimer retries;
+  private final Consumer<PeerId> onFailure;
 
   /** The exchange with a peer over one connection. Used by the link's thread only. */
   interface Session {
@@ -53,7 +56,9 @@ final class PeerLink {
     default void end() throws InterruptedException {}
   }
 
-  PeerLink(SyncContext context, String name, PeerRole role) {
+  /** Creates the link. {@code onFailure} is given the connected peer whose session has failed. */
+  PeerLink(SyncContext context, String name, PeerRole role, Consumer<PeerId> onFailure) {
+    this.onFailure = onFailure;
     this.context = context;
     this.role = role;
     this.state = new LinkState(name, context);
@@ -85,6 +90,7 @@ final class PeerLink {
     } catch (RuntimeException failure) {
       state.signal.await(() -> !isConnected(), DISCONNECT_TIME);
       boolean isConnected = isConnected();
+      Optional.ofNullable(role.id()).filter(any -> isConnected).ifPresent(onFailure);
       if (role.isNamed() || isConnected) {
         SyncProblem problem =
             isConnected

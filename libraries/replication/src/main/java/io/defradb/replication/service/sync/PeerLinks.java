@@ -9,10 +9,12 @@ import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.protocol.pull.PullServer;
+import io.defradb.replication.service.AdmissionServices;
 import io.defradb.schema.CollectionVersion;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -34,6 +36,7 @@ final class PeerLinks implements ConnectionListener, AutoCloseable {
 
   private final SyncContext context;
   private final Host host;
+  private final AdmissionServices admission;
   private final List<PeerLink> links = new CopyOnWriteArrayList<>();
   private final ExecutorService updater =
       new ThreadPoolExecutor(
@@ -48,11 +51,33 @@ final class PeerLinks implements ConnectionListener, AutoCloseable {
   PeerLinks(SyncContext context, List<Multiaddr> named) {
     this.context = context;
     this.host = context.links().host();
+    this.admission = new AdmissionServices(context.links(), this::needed, this::refusalChanged);
     for (Multiaddr address : named) {
       links.add(
           new PeerLink(
-              context, address.toString(), new NamedPeer(context, address, links.isEmpty())));
+              context,
+              address.toString(),
+              new NamedPeer(context, address, links.isEmpty(), admission::resume),
+              admission.refusals()::check));
     }
+  }
+
+  private List<String> needed(PeerId peer) {
+    return context.admitted().rules().isAdmitted(peer)
+        ? context.settings().collections()
+        : List.of();
+  }
+
+  private void refusalChanged(PeerId peer) {
+    links.stream()
+        .filter(link -> peer.equals(link.role.id()))
+        .forEach(link -> link.state.requestRound());
+    context.changes().raise();
+  }
+
+  /** Returns the message with which a connected peer rejects this database. */
+  Optional<String> refusal(PeerId peer) {
+    return admission.refusals().of(peer);
   }
 
   synchronized void start() {
@@ -90,6 +115,12 @@ final class PeerLinks implements ConnectionListener, AutoCloseable {
             .filter(connection -> connection.protocols().contains(PullServer.PROTOCOL))
             .map(Connection::remotePeer)
             .collect(Collectors.toCollection(HashSet::new));
+    for (PeerId peer : List.copyOf(local)) {
+      if (!context.admitted().rules().isAdmitted(peer)) {
+        local.remove(peer); // a request would reveal the collections and filters
+        context.admitted().refusals().note(peer, List.of());
+      }
+    }
     for (PeerLink link : all()) { // the named peers come first
       if (!local.remove(link.role.id()) && !link.role.isNamed()) {
         links.remove(link);
@@ -98,7 +129,9 @@ final class PeerLinks implements ConnectionListener, AutoCloseable {
     }
     for (PeerId peer : local) {
       if (links.size() < context.settings().peers().size() + LOCAL_MAX) {
-        var link = new PeerLink(context, peer.toString(), new LocalPeer(host, peer));
+        var link =
+            new PeerLink(
+                context, peer.toString(), new LocalPeer(host, peer), admission.refusals()::check);
         links.add(link);
         link.start();
       }

@@ -21,6 +21,7 @@ record SyncContext(
     SyncSettings settings,
     DeviceServices services,
     SyncStore store,
+    SyncPeers admitted,
     Signal changes) {
   LinkServices links() {
     return services.links();
