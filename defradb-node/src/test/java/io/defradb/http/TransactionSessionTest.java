@@ -95,7 +95,7 @@ class TransactionSessionTest {
             .contains(id.isEmpty() ? "is empty" : "invalid transaction id");
       }
     }
-    assertThat(fake.events).contains("commit 2", "close 2");
+    assertThat(fake.events).as("no request has run in a transaction of its own").isEmpty();
   }
 
   @Test

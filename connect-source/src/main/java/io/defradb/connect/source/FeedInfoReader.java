@@ -31,8 +31,9 @@ final class FeedInfoReader {
             "GET",
             "/changes/info?connector="
                 + DefraClient.encode(settings.name())
-                + "&collections="
-                + DefraClient.encode(String.join(",", names)),
+                + (names.isEmpty()
+                    ? ""
+                    : "&collections=" + DefraClient.encode(String.join(",", names))),
             null);
     Map<String, CollectionState> collections = new HashMap<>();
     for (Map.Entry<String, JsonNode> described : info.path("collections").properties()) {

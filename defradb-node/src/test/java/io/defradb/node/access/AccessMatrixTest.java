@@ -218,7 +218,7 @@ class AccessMatrixTest {
     ways.put("query", new String[] {"POST", "/graphql", "{\"query\":\"{Note{_docID}}\"}"});
     ways.put("commits", new String[] {"POST", "/graphql", "{\"query\":\"{commits{docID}}\"}"});
     ways.put("list", new String[] {"GET", "/collections/Note", ""});
-    ways.put("feed", new String[] {"GET", "/changes?after=0", ""});
+    ways.put("feed", new String[] {"GET", "/changes?since=0", ""});
     ways.put("snapshot", new String[] {"GET", "/changes/snapshot?collections=Note", ""});
     for (Map.Entry<String, String[]> way : ways.entrySet()) {
       for (Map.Entry<String, Person> person : people.entrySet()) {

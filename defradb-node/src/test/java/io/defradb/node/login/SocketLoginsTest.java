@@ -62,8 +62,9 @@ class SocketLoginsTest {
       throws Exception {
     Caller caller = node.login(kind, "ann", "clerk");
     String token = caller.token().get();
+    String[] header = token.isEmpty() ? new String[0] : new String[] {"Authorization", token};
     try (SocketClient reader = connect(caller).init(payload(caller));
-        SocketClient writer = connect(caller, "Authorization", token).init("{}")) {
+        SocketClient writer = connect(caller, header).init("{}")) {
       reader.follow("1", BOOKS);
       writer.subscribe("1", "mutation {create_Book(input: {title: '" + kind + "'}) {title}}");
 
