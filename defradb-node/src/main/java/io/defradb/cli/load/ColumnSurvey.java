@@ -223,6 +223,11 @@ final class ColumnSurvey {
           "has " + word + " among numbers, dates or booleans",
           "give --null with the text if it means no value, or remove a row of units");
     }
+    if (guess.strayCode() != null) {
+      throw undecided(
+          "has " + guess.strayCode() + ", which could be a number or a code",
+          "give --types " + name + ":Int --codes-as-numbers");
+    }
     if (guess.firstMismatch() != null) {
       notes.print(
           "%s is a String because of %s; --types or --null changes that."

@@ -64,6 +64,7 @@ final class TypeGuess {
   private long typedCount;
   private long textCount;
   private long symbolCount;
+  private long doubtfulCount;
   private @Nullable Sample firstText;
   private @Nullable Sample firstDoubtful;
   private @Nullable Sample firstWord;
@@ -143,6 +144,7 @@ final class TypeGuess {
       fitsFloat &= !number.hasTrailingZero();
       couldBeDays &= SERIAL_DAY.matcher(number.digits()).matches();
       hasFractions |= number.digits().contains(".");
+      doubtfulCount += number.form() == NumberText.Form.DOUBTFUL ? 1 : 0;
       if (number.form() == NumberText.Form.DOUBTFUL && firstDoubtful == null) {
         firstDoubtful = new Sample(line, text);
       }
@@ -270,6 +272,13 @@ final class TypeGuess {
   @Nullable Sample strayWord() {
     return shapes.size() == 2 && !hasPadded && (hasOnlyPlaceholders || typedCount > textCount)
         ? firstWord
+        : null;
+  }
+
+  /** Returns the first of a few cells such as {@code (3)} in a column of plain integers. */
+  @Nullable Sample strayCode() {
+    return shapes.equals(Set.of(Shape.NUMBER)) && !isNumber() && 2 * doubtfulCount < typedCount
+        ? firstDoubtful
         : null;
   }
 

@@ -146,6 +146,19 @@ class ExactImportTest {
   }
 
   @Test
+  void givenANegativeInBracketsAmongIntegers_whenTheTypeIsInferred_thenAFlagMustChoose()
+      throws IOException {
+    String name = files.newName();
+    String file = "v\n1\n20\n(3)\n";
+    String flags = "--types v:Int --codes-as-numbers";
+
+    assertThat(files.load(name, file, "--create").error()).contains("line 4", flags);
+
+    files.load(name, file, "--create " + flags).ok();
+    assertThat(files.documents(name, "v")).containsExactly("{'v':-3}", "{'v':1}", "{'v':20}");
+  }
+
+  @Test
   void givenDocIds_whenTheTypeIsCreated_thenTheirColumnIsNotDroppedUnasked() {
     String name = files.newName();
     assertThat(files.load(name, "_docID,s\nbae-1,a\n", "--create").error())
