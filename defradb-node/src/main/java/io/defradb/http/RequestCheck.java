@@ -54,7 +54,8 @@ public final class RequestCheck {
         if (!seen.add(name)) {
           throw invalid("the header " + name + " occurs twice; give it once");
         }
-        if (header.getValue().isBlank()) {
+        // An empty login grants nothing, and GraphQL clients send it for anonymous users.
+        if (header.getValue().isBlank() && name.equals(Operation.TRANSACTION_HEADER)) {
           throw invalid("the header " + name + " is empty; give a value, or omit the header");
         }
       } else if (name.startsWith(OWN_HEADERS)) {

@@ -271,8 +271,8 @@ class HttpServerTest {
                   .read()
                   .body())
           .isEqualTo("did:key:good");
-      assertThat(client.request("GET", "/api/v0/me", "Authorization:\r\n", "").read().status())
-          .isEqualTo(400);
+      assertThat(client.request("GET", "/api/v0/me", "Authorization:\r\n", "").read().body())
+          .isEmpty();
     }
   }
 

@@ -166,11 +166,7 @@ class StrictRequestsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "Authorization, '', is empty",
-    "x-defradb-tx,  '', is empty",
-    "X-DefraDB-Txn, 1,  did you mean x-defradb-tx?"
-  })
+  @CsvSource({"x-defradb-tx,  '', is empty", "X-DefraDB-Txn, 1,  did you mean x-defradb-tx?"})
   void givenAnEmptyOrMisspelledHeader_whenSentToAnyOperation_thenItIsRejected(
       String name, String value, String reason) throws Exception {
     for (Route route : routes) {

@@ -41,11 +41,6 @@ public record Call(
 
   /** Returns the value of a flag. */
   public Optional<String> text(String flag) {
-    return word(flag);
-  }
-
-  /** Returns the value of a flag. */
-  public Optional<String> word(String flag) {
     List<String> values = list(flag);
     return values.isEmpty() ? Optional.empty() : Optional.of(values.get(values.size() - 1));
   }

@@ -28,7 +28,7 @@ final class ClientWorkload {
               "collection",
               "update",
               "--name=Note",
-              "--filter={_docID: {_ne: null}}",
+              "--filter={\"_docID\": {\"_ne\": null}}",
               "--updater={}"),
           List.of("collection", "docIDs", "--name", "Note"),
           List.of("index", "list"),

@@ -185,8 +185,8 @@ class LoginMatrixTest {
         query("{latestCommits(docID:'" + payId + "'){docID}}"),
         new Call("GET", "/collections/Pay", ""),
         new Call("GET", "/collections/Pay/" + payId, ""),
-        new Call("GET", "/changes?after=0&include=after", ""),
-        new Call("GET", "/changes?after=0&collections=Pay", ""),
+        new Call("GET", "/changes?since=0&include=after", ""),
+        new Call("GET", "/changes?since=0&collections=Pay", ""),
         new Call("GET", "/changes/snapshot?collections=Pay", ""),
         new Call("GET", "/changes/documents/" + payId, ""),
         new Call("POST", "/ccip", "{'sender':'0x0','data':'0x" + ccip + "'}"));
@@ -289,7 +289,7 @@ class LoginMatrixTest {
     assertThat(colleague.graphql("{Note{_docID}}")).contains(docId);
     assertThat(withoutRole.graphql("{Note{_docID}}")).doesNotContain(docId);
     assertThat(node.owner.graphql("{Note{_docID}}")).doesNotContain(docId);
-    assertThat(author.call("GET", "/changes?after=0&collections=Note", "").body())
+    assertThat(author.call("GET", "/changes?since=0&collections=Note", "").body())
         .contains("\"user\":\"" + author.did() + "\"");
   }
 }

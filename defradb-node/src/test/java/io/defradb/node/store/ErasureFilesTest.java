@@ -204,7 +204,7 @@ class ErasureFilesTest {
     }
     assertThat(TestNodes.graphql(hub, "{Card{name}}"))
         .isEqualTo("{\"data\":{\"Card\":[{\"name\":\"Bob\"}]}}");
-    assertThat(send(hub, "GET", "/changes?after=0", ""))
+    assertThat(send(hub, "GET", "/changes?since=0", ""))
         .contains(ann, "erase")
         .doesNotContain(secrets);
     assertThat(send(hub, "GET", "/p2p/digest?collections=Customer", ""))

@@ -24,7 +24,10 @@ final class DigestRoutes {
   private static final int DOCUMENTS_MAX = 100_000;
 
   private static final JsonShape COMPARISON =
-      PeerJson.withPeer(JsonShape.of("http.compareRequest")).texts("Collections").integer("Limit");
+      PeerJson.withPeer(JsonShape.of("http.compareRequest"))
+          .texts("Collections")
+          .integer("Limit")
+          .selecting("Collections");
 
   private static final String TEXT = "{\"type\":\"string\"}";
   private static final String DIGESTS =
