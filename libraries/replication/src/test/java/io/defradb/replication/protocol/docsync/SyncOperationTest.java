@@ -52,4 +52,19 @@ class SyncOperationTest {
     }
     assertThat(run.end()).isCompleted();
   }
+
+  @Test
+  void givenADocumentThatNoPeerHas_whenTheOthersHaveArrived_thenTheSyncFailsAndNamesIt() {
+    var found = new DocId("bae-00000000-0000-5000-8000-000000000001");
+    var absent = new DocId("bae-00000000-0000-5000-8000-000000000002");
+    List<Cid> head = List.of(Cid.of(Cid.DAG_CBOR, new byte[] {1}));
+    var run = new SyncOperation("users", List.of(found, absent), this::fetch);
+    run.answered(PEER, new SyncReply(Map.of(found, head), PEER.toString()).encode());
+    underWay.remove().complete(null);
+
+    run.timeOut();
+
+    assertThat(run.end().handle((done, failure) -> String.valueOf(failure)).join())
+        .contains(absent.text());
+  }
 }
