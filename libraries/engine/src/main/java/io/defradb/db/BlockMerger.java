@@ -43,6 +43,9 @@ public interface BlockMerger {
    */
   Block decode(Cid cid, Bytes raw);
 
+  /** Makes the merges count their memory in a step of the caller. */
+  void useStep(MergeStep step);
+
   /** Supplies what {@link #decode} would return for some blocks, so that merges need not decode. */
   void useDecoded(Map<Cid, Block> blocks);
 
@@ -86,7 +89,8 @@ public interface BlockMerger {
    * @param tip a composite, or a commit of the collection's own chain
    * @param fetched blocks that are not stored; the caller has verified that their bytes match their
    *     CIDs
-   * @param commitsMax after how many commits to stop; call again in another transaction
+   * @param commitsMax after how many commits to stop, or earlier if they need much memory; call
+   *     again in another transaction
    * @param admission decides on the commits, unless they are the returning history of an evicted
    *     document
    * @throws io.defradb.error.DefraException SIGNATURE_INVALID, INVALID_CBOR, PEER_FAULT,

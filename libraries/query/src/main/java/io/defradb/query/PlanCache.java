@@ -5,6 +5,7 @@ import io.defradb.db.Catalog;
 import io.defradb.query.plan.Planner;
 import io.defradb.query.plan.RootPlan;
 import io.defradb.request.Request;
+import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.Map;
@@ -22,12 +23,15 @@ final class PlanCache {
   private final Planner planner;
   private final Map<Key, Planned> plans = new LruMap<>(PLANS_MAX);
 
+  /** The keys whose requests cannot run again. Their plans can hold large values of mutations. */
+  private final ReferenceQueue<Request> collected = new ReferenceQueue<>();
+
   PlanCache(Planner planner) {
     this.planner = planner;
   }
 
   List<RootPlan> plan(Request request, Catalog catalog) {
-    Key key = new Key(request);
+    Key key = new Key(request, collected);
     Planned known = known(key);
     if (known != null && known.generation == catalog.generation()) {
       return known.plans;
@@ -45,6 +49,9 @@ final class PlanCache {
 
   private void keep(Key key, Planned planned) {
     synchronized (plans) {
+      for (Object dead = collected.poll(); dead != null; dead = collected.poll()) {
+        plans.remove((Key) dead);
+      }
       plans.put(key, planned);
     }
   }
@@ -53,13 +60,13 @@ final class PlanCache {
 
   /**
    * A weak reference to a request, compared by identity. Once the request is collected, the key
-   * equals only itself until it is evicted.
+   * equals only itself until it is removed.
    */
   private static final class Key extends WeakReference<Request> {
     private final int hash;
 
-    Key(Request request) {
-      super(request);
+    Key(Request request, ReferenceQueue<Request> collected) {
+      super(request, collected);
       hash = System.identityHashCode(request);
     }
 

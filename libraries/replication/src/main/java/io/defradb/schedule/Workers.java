@@ -1,5 +1,6 @@
 package io.defradb.schedule;
 
+import io.defradb.heap.PeerMemory;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -21,6 +22,7 @@ import java.util.function.Function;
  */
 public final class Workers extends ThreadPoolExecutor {
   private static final int TASKS_MAX = 200_000;
+  private static final int THREADS_MAX = PeerMemory.ofProcess().threadsMax();
   private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
   private final Map<Lane, ThreadPoolExecutor> lanes = new EnumMap<>(Lane.class);
@@ -49,18 +51,22 @@ public final class Workers extends ThreadPoolExecutor {
     }
   }
 
-  /** Creates workers for at least two cores. {@code threads} creates the threads with a name. */
+  /**
+   * Creates workers for at least two cores. A small heap gets fewer threads.
+   *
+   * @param threads creates the threads with a name
+   */
   public Workers(int cores, Function<String, ThreadFactory> threads) {
     super(
-        cores,
-        cores,
+        Math.min(cores, THREADS_MAX),
+        Math.min(cores, THREADS_MAX),
         1,
         TimeUnit.MINUTES,
         new LinkedBlockingQueue<>(TASKS_MAX),
         threads.apply("peers"));
     allowCoreThreadTimeOut(true);
     for (Lane lane : Lane.values()) {
-      int count = lane.threads(cores);
+      int count = lane.threads(getCorePoolSize());
       var pool =
           new ThreadPoolExecutor(
               count,

@@ -1,6 +1,7 @@
 package io.defradb.db.fetch;
 
 import io.defradb.cache.GenerationalCache;
+import io.defradb.heap.PeerMemory;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import org.jspecify.annotations.Nullable;
@@ -8,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * A bounded cache of recently read commit blocks by CID, shared by all transactions. A cached block
  * need not be read, decompressed and hashed again. A removal replaces the whole cache. Blocks never
- * change, but a transaction must not see blocks that are newer than its snapshot. Holds {@value
- * #BYTES_MAX} bytes, at most twice. Thread-safe.
+ * change, but a transaction must not see blocks that are newer than its snapshot. Holds at most 16
+ * MiB, and less in a small heap. Thread-safe.
  */
 public final class BlockCache {
-  private static final long BYTES_MAX = 8 << 20;
+  private static final long BYTES_MAX = PeerMemory.ofProcess().bufferBytes() / 4;
   private static final int BLOCK_BYTES_MAX = 64 << 10;
 
   /** Approximate heap size of an entry without the block's bytes. */

@@ -24,12 +24,16 @@ import org.jspecify.annotations.Nullable;
 final class BlockSource {
   private static final int BLOCKS_MAX = 1024;
 
+  /** The size beyond which the cached blocks make room for those of the next entry. */
+  private static final int BYTES_MAX = 512 << 10;
+
   private final Overlay overlay;
   private final BlockFinder finder;
   private final CommitList own;
   private final BlockCache shared;
   private final long lastSeq;
   private final Map<Cid, BlockCache.Stored> near = new LruMap<>(BLOCKS_MAX);
+  private long nearBytes;
 
   /** Blocks that are read once, and would only displace others from the shared cache. */
   private final Map<Cid, EncodedBlock> prefetched = new HashMap<>();
@@ -92,7 +96,12 @@ final class BlockSource {
       return null;
     }
     if (record.blocks().size() <= BLOCKS_MAX) {
+      if (nearBytes > BYTES_MAX) {
+        near.clear();
+        nearBytes = 0;
+      }
       for (EncodedBlock block : record.blocks()) {
+        nearBytes += block.bytes().length;
         near.put(block.cid(), new BlockCache.Stored(record.seq(), Bytes.wrap(block.bytes())));
       }
     }

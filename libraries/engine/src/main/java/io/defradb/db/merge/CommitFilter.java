@@ -63,7 +63,7 @@ final class CommitFilter {
   }
 
   private Set<Cid> accepted(MergePlan plan) {
-    Set<Cid> accepted = new HashSet<>();
+    Set<Cid> accepted = acceptedByLater(plan);
     for (int i = plan.steps().size() - 1; i >= 0; i--) {
       Cid cid = plan.steps().get(i).cid();
       PlannedCommit commit = planned(cid);
@@ -72,6 +72,30 @@ final class CommitFilter {
       }
     }
     return accepted;
+  }
+
+  /** Returns the planned commits that are parents of own or accepted ones of later steps. */
+  private Set<Cid> acceptedByLater(MergePlan plan) {
+    MergeSource source = context.source();
+    Set<Cid> accepted = new HashSet<>();
+    Cid delivered = source.step().delivered();
+    Set<Cid> planned = plan.steps().stream().map(MergePlan.Step::cid).collect(Collectors.toSet());
+    var walk =
+        new HistoryWalk(
+            delivered == null ? List.of() : List.of(delivered),
+            cid -> planned.contains(cid) || source.isApplied(cid) ? null : source.block(cid));
+    for (HistoryWalk.Visit next = walk.next(); next != null; next = walk.next()) {
+      if (accepted.remove(next.cid()) || isOwn(next)) {
+        accepted.addAll(next.block().heads());
+      }
+    }
+    return accepted;
+  }
+
+  private boolean isOwn(HistoryWalk.Visit later) {
+    boolean isOwn = admission.isOwn(planned(later.cid()));
+    context.forgetSigner(later.cid());
+    return isOwn;
   }
 
   private void removeCommits(Set<Cid> refused, MergePlan plan) {

@@ -6,54 +6,41 @@ import io.defradb.db.apply.DocumentState;
 import io.defradb.db.keys.StoredFields;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.Deque;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the value of a field from its whole history, when its blocks have arrived out of order.
  */
 record FieldReplay(MergeContext context, CollectionVersion collection, FieldBlocks fields) {
-  private static final Comparator<FieldBlock> BY_PRIORITY =
-      (a, b) -> {
-        int order =
-            Long.compareUnsigned(a.block().delta().priority(), b.block().delta().priority());
-        return order != 0 ? order : a.cid().compareTo(b.cid());
-      };
-
-  record FieldBlock(Cid cid, Block block) {}
-
   /**
    * Computes a field again from its blocks. Sums of floats depend on the order of their parts, so
    * they are added by priority, then CID. Nodes with the same blocks thus have the same sum.
    */
-  void replay(DocumentState state, int number, List<FieldBlock> chain) {
-    chain.sort(BY_PRIORITY);
-    state.forget(number);
-    chain.forEach(part -> state.applyField(part.cid(), part.block(), fields.plain(part.block())));
+  void replay(DocumentState state, String name, List<Cid> heads) {
+    state.forget(StoredFields.number(collection, name));
+    visit(
+        name,
+        heads,
+        part -> state.applyField(part.cid(), part.block(), fields.plain(part.block())));
   }
 
-  /** Returns the field's own blocks from {@code heads} down. */
-  List<FieldBlock> chain(String name, List<Cid> heads) {
-    List<FieldBlock> chain = new ArrayList<>();
-    Set<Cid> seen = new HashSet<>();
-    Deque<Cid> open = new ArrayDeque<>(heads);
-    while (!open.isEmpty()) {
-      Cid cid = open.remove();
-      if (seen.add(cid) && !isPrunedOfAnotherField(name, cid) && !isPrunedSecret(name, cid)) {
-        Block block = context.source().requireBlock(cid);
-        if (MergeSource.fieldName(block.delta()).equals(name)
-            && fields.docId().equals(CommitAccess.docId(block.delta()))) {
-          chain.add(new FieldBlock(cid, block));
-          open.addAll(block.heads());
-        }
-      }
+  /** Visits the field's own blocks from the oldest one up to {@code heads}. */
+  void visit(String name, List<Cid> heads, Consumer<HistoryWalk.Visit> visitor) {
+    long bytesMax = context.source().step().limits().stepBytes();
+    HistoryWalk.ascend(heads, cid -> ownBlock(name, cid), bytesMax, visitor);
+  }
+
+  private @Nullable Block ownBlock(String name, Cid cid) {
+    if (isPrunedOfAnotherField(name, cid) || isPrunedSecret(name, cid)) {
+      return null;
     }
-    return chain;
+    Block block = context.source().requireBlock(cid);
+    return MergeSource.fieldName(block.delta()).equals(name)
+            && fields.docId().equals(CommitAccess.docId(block.delta()))
+        ? block
+        : null;
   }
 
   /** Returns whether an old block of a secret field was pruned. The heads decide its value. */

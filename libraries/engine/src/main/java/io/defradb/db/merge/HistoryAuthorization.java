@@ -1,13 +1,14 @@
 package io.defradb.db.merge;
 
 import io.defradb.db.CommitAdmission;
+import io.defradb.db.MergeStep;
 import io.defradb.db.OfferedCommit;
 import io.defradb.db.OfferedCommits;
 
 /**
  * Authorizes a history once, although its merge takes several transactions. The first transaction
- * examines all its commits, so the later ones check only the other conditions of their admission.
- * Not thread-safe.
+ * examines all its commits, so the later ones check only the other conditions of their admission. A
+ * history that is too long for one plan is authorized in each transaction. Not thread-safe.
  */
 final class HistoryAuthorization {
   private boolean wasAsked;
@@ -19,9 +20,9 @@ final class HistoryAuthorization {
     return (request, collection, rights) -> new Stage(session.admit(request, collection, rights));
   }
 
-  /** Reports that the last transaction has planned the whole history, and is committed. */
-  void complete() {
-    isComplete |= wasAsked;
+  /** Reports the end of the transaction that has planned the delivered commit. */
+  void complete(MergeStep step) {
+    isComplete |= wasAsked && !step.isPlanPartial();
   }
 
   private final class Stage implements CommitAdmission {

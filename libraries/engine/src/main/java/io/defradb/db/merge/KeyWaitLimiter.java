@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyWaitLimiter {
   private static final Duration RECOUNT_PAUSE = Duration.ofSeconds(1);
-  private static final int PAGE = 10_000;
+  private static final int PAGE = 1_000;
 
   private final Database database;
   private final InstantSource clock;

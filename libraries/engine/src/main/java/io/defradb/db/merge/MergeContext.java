@@ -87,6 +87,11 @@ final class MergeContext {
             cid, any -> signatures.signer(commit, source.requireRaw(signature)));
   }
 
+  /** Frees the memory of {@link #signer} for a commit that this transaction does not apply. */
+  void forgetSigner(Cid cid) {
+    signers.remove(cid);
+  }
+
   private Map<Cid, Cid> successors() {
     if (successors == null) {
       Map<Cid, Cid> found = new HashMap<>();
@@ -144,7 +149,7 @@ final class MergeContext {
           Math.max(greatest, height(parent, collection, CommitAccess.docId(block.delta()), heads));
     }
     if (block.delta().priority() != greatest + 1) {
-      throw MergeSource.fault("the priority is not one above the highest parent's");
+      throw MergeSource.wrongPriority();
     }
   }
 

@@ -4,6 +4,7 @@ import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
 import io.defradb.dag.DagLink;
 import io.defradb.dag.SealedBlocks;
+import io.defradb.heap.PeerMemory;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import java.util.ArrayDeque;
@@ -12,14 +13,18 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Traverses the DAG of a commit received from a peer to list the unapplied commits, parents first,
- * and the blocks and encryption keys that are missing. The traversal is iterative and holds no
- * blocks in memory, so a chain can have any length.
+ * and the blocks and encryption keys that are missing. If the history has too many blocks to track,
+ * the plan covers only its oldest part, and names waypoints for the rest.
  */
 final class MergePlan {
+  /** The blocks between two waypoints; about those of one transaction with small commits. */
+  private static final int PART_BLOCKS_MAX = 1_000;
+
   /**
    * A commit to apply.
    *
@@ -40,6 +45,9 @@ final class MergePlan {
 
   private long bytes;
 
+  /** Commits between the steps and the delivered tips, oldest first, and then those tips. */
+  private List<Cid> later = List.of();
+
   /** A commit whose parents are being traversed. */
   private record Open(Step step, Deque<Cid> parents) {}
 
@@ -51,9 +59,76 @@ final class MergePlan {
   /** Plans the merge of {@code tip}. Throws PEER_FAULT if a block cannot be part of a commit. */
   static MergePlan of(MergeSource source, Cid tip) {
     requireBlock(tip);
-    var plan = new MergePlan(source, source.pruned().tips(tip));
-    plan.tips.forEach(plan::walk);
-    return plan;
+    return of(source, source.pruned().tips(tip), source.step().limits().trackedBlocks());
+  }
+
+  private static MergePlan of(MergeSource source, List<Cid> tips, int blocksMax) {
+    var plan = new MergePlan(source, tips);
+    List<Cid> tooLong = List.of();
+    for (int i = 0; i < tips.size() && tooLong.isEmpty(); i++) {
+      tooLong = plan.walk(tips.get(i), blocksMax);
+    }
+    if (tooLong.isEmpty()) {
+      return plan;
+    }
+    plan = new MergePlan(source, tips);
+    List<Cid> waypoints = plan.survey(tips, blocksMax);
+    if (waypoints.isEmpty()) {
+      waypoints = plan.survey(tooLong, blocksMax);
+    }
+    if (waypoints.isEmpty()) { // a few commits with very many links
+      return of(source, tips, Integer.MAX_VALUE);
+    }
+    source.step().notePartialPlan();
+    MergePlan oldest = of(source, waypoints.subList(0, 1), blocksMax);
+    oldest.later =
+        Stream.of(oldest.later, waypoints.subList(1, waypoints.size()), tips)
+            .flatMap(List::stream)
+            .toList();
+    oldest.missing.addAll(plan.missing);
+    oldest.missingKeys.addAll(plan.missingKeys);
+    oldest.bytes = plan.bytes;
+    return oldest;
+  }
+
+  /**
+   * Checks a whole history without tracking its blocks. Returns commits that divide it into parts
+   * which a plan can cover, oldest first.
+   */
+  private List<Cid> survey(List<Cid> roots, int blocksMax) {
+    Deque<Cid> waypoints = new ArrayDeque<>();
+    var walk = new HistoryWalk(roots, this::readUnapplied);
+    int partMax = Math.min(PART_BLOCKS_MAX, blocksMax / 4);
+    int blocks = 0;
+    for (HistoryWalk.Visit next = walk.next();
+        next != null && missing.size() < blocksMax;
+        next = walk.next()) {
+      if (blocks >= partMax) {
+        waypoints.addFirst(next.cid());
+        blocks = 0;
+      }
+      blocks += 1 + surveyLinks(next.block());
+      seen.clear();
+      fieldParents.clear();
+    }
+    return List.copyOf(waypoints);
+  }
+
+  /** Checks the blocks that a commit links to, and returns their number. */
+  private int surveyLinks(Block commit) {
+    int blocks = commit.links().size();
+    if (commit.delta() instanceof Delta.Composite) {
+      checkFields(commit);
+      return blocks;
+    }
+    for (DagLink link : commit.links()) {
+      Block composite = readUnapplied(link.cid());
+      if (composite != null) {
+        checkFields(composite);
+        blocks += composite.links().size();
+      }
+    }
+    return blocks;
   }
 
   List<Step> steps() {
@@ -74,11 +149,13 @@ final class MergePlan {
   }
 
   /**
-   * Returns what to merge after the first {@code applied} steps: commits of the same kind, about
-   * {@code distance} steps apart, and the planned ones. This keeps the traversal below each of them
-   * short.
+   * Returns what to merge after the first {@code applied} steps: commits of the same kind, at most
+   * about {@code commitsMax} steps apart, and the planned ones. This keeps the traversal below each
+   * of them short.
    */
-  List<Cid> stages(int applied, int distance) {
+  List<Cid> stages(int applied, int commitsMax) {
+    // The following commits may be much smaller than those that have filled this transaction.
+    int distance = Math.min(commitsMax, Math.max(applied, (steps.size() - applied) / 8));
     List<Cid> stages = new ArrayList<>();
     int since = 0;
     for (Step step : steps.subList(applied, steps.size())) {
@@ -91,6 +168,7 @@ final class MergePlan {
     if (since > 0) {
       stages.add(steps.get(steps.size() - 1).cid());
     }
+    stages.addAll(later);
     return stages;
   }
 
@@ -107,10 +185,18 @@ final class MergePlan {
     return missingKeys;
   }
 
-  private void walk(Cid tip) {
+  /**
+   * Adds the steps of a tip. Gives up beyond {@code blocksMax}, and then returns the newest commit
+   * of the document that it was traversing, or the tip.
+   */
+  private List<Cid> walk(Cid tip, int blocksMax) {
     Deque<Open> path = new ArrayDeque<>();
     open(path, tip);
     while (!path.isEmpty()) {
+      if (seen.size() > blocksMax) {
+        Stream<Step> composites = path.stream().map(Open::step).filter(step -> !step.isChain());
+        return List.of(composites.map(Step::cid).findFirst().orElse(tip));
+      }
       Open last = path.getLast();
       Cid parent = last.parents().poll();
       if (parent == null) {
@@ -124,32 +210,48 @@ final class MergePlan {
     while (!isWaiting && !fieldParents.isEmpty()) {
       checkField(fieldParents.remove());
     }
+    return List.of();
   }
 
   private void open(Deque<Open> path, Cid cid) {
-    if (!seen.add(cid) || source.isApplied(cid)) {
-      return;
-    }
-    Block block = read(cid);
+    Block block = seen.add(cid) ? readUnapplied(cid) : null;
     if (block == null) {
       return;
     }
-    Set<Cid> awaited = source.awaitedKeys(cid, block);
-    if (!awaited.isEmpty()) {
-      missingKeys.addAll(awaited);
-      isWaiting = true;
-      return; // otherwise a pending history would be traversed again for each new commit
-    }
+    source.step().use((1L + block.links().size()) * PeerMemory.BLOCK_BYTES);
     Deque<Cid> parents = new ArrayDeque<>(block.heads());
     boolean isChain = block.delta() instanceof Delta.Collection;
     if (isChain) {
       block.links().forEach(link -> parents.add(link.cid()));
-    } else if (block.delta() instanceof Delta.Composite) {
-      checkFields(block);
     } else {
-      throw MergeSource.fault("expected the commit of a document, not a field's block");
+      checkFields(block);
     }
     path.addLast(new Open(new Step(cid, isChain), parents));
+  }
+
+  /** Returns {@code null} if a commit is applied, missing, or known to wait for a key. */
+  private @Nullable Block readUnapplied(Cid cid) {
+    Block block = source.isApplied(cid) ? null : read(cid);
+    if (block == null) {
+      return null;
+    }
+    Set<Cid> awaited = source.awaitedKeys(cid, block);
+    if (!awaited.isEmpty()) {
+      awaited.forEach(this::addMissingKey);
+      isWaiting = true;
+      return null; // otherwise a pending history would be traversed again for each new commit
+    }
+    if (!(block.delta() instanceof Delta.Collection || block.delta() instanceof Delta.Composite)) {
+      throw MergeSource.fault("expected the commit of a document, not a field's block");
+    }
+    return block;
+  }
+
+  /** Further keys are found after these have arrived. */
+  private void addMissingKey(Cid key) {
+    if (missingKeys.size() < source.step().limits().trackedBlocks()) {
+      missingKeys.add(key);
+    }
   }
 
   /**
@@ -196,7 +298,7 @@ final class MergePlan {
     if (encryption != null && !source.hasKey(encryption)) {
       requireBlock(encryption);
       if (!SealedBlocks.isSealed(block)) { // a secret field stays unset until its key arrives
-        missingKeys.add(encryption);
+        addMissingKey(encryption);
       }
     }
     return block;

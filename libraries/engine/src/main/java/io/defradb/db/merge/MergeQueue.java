@@ -6,6 +6,7 @@ import io.defradb.db.MergeOutcome;
 import io.defradb.db.Transaction;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.heap.PeerMemory;
 import io.defradb.schema.CollectionVersion;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ public final class MergeQueue {
   private final Database database;
   private final PeerAdmissions admissions;
   private final RightsSource rights;
+  private final PeerMemory memory;
   private final Rejections rejections = new Rejections();
   private final PendingCommits pending;
   private final MergeTransactions transactions;
@@ -48,9 +50,14 @@ public final class MergeQueue {
     this.database = database;
     this.admissions = admissions;
     this.rights = rights;
+    this.memory = limits.memory();
     this.pending = new PendingCommits(database, clock, limits);
-    this.transactions = new MergeTransactions(database, admissions, pending, rejections);
+    this.transactions = new MergeTransactions(database, admissions, pending, rejections, memory);
     this.queues = new DocumentQueues(workers, limits.queued());
+  }
+
+  public PeerMemory memory() {
+    return memory;
   }
 
   /** Returns the commits that wait for blocks or keys. */

@@ -6,6 +6,7 @@ import io.defradb.dag.BlockCodec;
 import io.defradb.db.Catalog;
 import io.defradb.db.CommitAccess;
 import io.defradb.db.CommitReader;
+import io.defradb.db.MergeStep;
 import io.defradb.db.account.NoticeStore;
 import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.apply.CommitList;
@@ -52,6 +53,7 @@ final class MergeSource {
 
   private Map<Cid, Bytes> fetched = Map.of();
   private Map<Cid, Block> decoded = Map.of();
+  private MergeStep step = MergeStep.independent();
 
   /** The document of the current merge, if its collection did not have it before. */
   private @Nullable DocId newDocument;
@@ -91,6 +93,14 @@ final class MergeSource {
 
   void useDecoded(Map<Cid, Block> blocks) {
     decoded = blocks;
+  }
+
+  void useStep(MergeStep next) {
+    step = next;
+  }
+
+  MergeStep step() {
+    return step;
   }
 
   PrunedBlocks pruned() {
@@ -223,6 +233,7 @@ final class MergeSource {
   }
 
   Block decode(Cid cid, Bytes raw) {
+    step.useBriefly(3L * raw.length());
     Block known = decoded.get(cid);
     return known == null ? decoder.decode(cid, raw) : known;
   }
@@ -265,6 +276,10 @@ final class MergeSource {
       return lww.fieldName();
     }
     return delta instanceof Delta.Counter counter ? counter.fieldName() : "";
+  }
+
+  static DefraException wrongPriority() {
+    return fault("the priority is not one above the highest parent's");
   }
 
   static DefraException fault(String text) {

@@ -6,6 +6,7 @@ import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.DocumentSummary;
 import io.defradb.db.MergeOutcome;
+import io.defradb.db.MergeStep;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.Notice;
 import io.defradb.db.account.NoticeStore;
@@ -13,6 +14,7 @@ import io.defradb.db.log.Origin;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.heap.PeerMemory;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayDeque;
@@ -21,6 +23,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 
 /** Runs the transactions that merge the requests of peers. Thread-safe; its methods block. */
@@ -34,40 +37,50 @@ final class MergeTransactions {
   private final PeerAdmissions admissions;
   private final PendingCommits pending;
   private final Rejections rejections;
+  private final PeerMemory memory;
+  private final Semaphore largeSteps = new Semaphore(1, true);
 
   MergeTransactions(
-      Database database, PeerAdmissions admissions, PendingCommits pending, Rejections rejections) {
+      Database database,
+      PeerAdmissions admissions,
+      PendingCommits pending,
+      Rejections rejections,
+      PeerMemory memory) {
     this.database = database;
     this.admissions = admissions;
     this.pending = pending;
     this.rejections = rejections;
+    this.memory = memory;
   }
 
   /**
-   * Merges requests of one peer in one transaction. After an error it halves them to isolate the
-   * cause, whose outcome is empty.
+   * Merges requests of one peer in as few transactions as their memory allows. After an error it
+   * halves them to isolate the cause, whose outcome is empty.
    */
   List<Optional<MergeOutcome>> mergeTogether(
       List<MergeRequest> requests, Function<MergeRequest, SenderRights> rights) {
-    try {
-      return mergeTogetherOnce(requests, rights);
-    } catch (DefraException failure) {
-      if (requests.size() == 1) {
-        return List.of(Optional.empty());
+    List<Optional<MergeOutcome>> outcomes = new ArrayList<>();
+    while (outcomes.size() < requests.size()) {
+      List<MergeRequest> rest = requests.subList(outcomes.size(), requests.size());
+      try {
+        outcomes.addAll(mergeFirst(rest, rights));
+      } catch (DefraException failure) {
+        outcomes.addAll(
+            rest.size() == 1
+                ? List.of(Optional.empty())
+                : mergeTogether(rest.subList(0, rest.size() / 2), rights));
       }
-      int half = requests.size() / 2;
-      List<Optional<MergeOutcome>> outcomes =
-          new ArrayList<>(mergeTogether(requests.subList(0, half), rights));
-      outcomes.addAll(mergeTogether(requests.subList(half, requests.size()), rights));
-      return outcomes;
     }
+    return outcomes;
   }
 
-  private List<Optional<MergeOutcome>> mergeTogetherOnce(
+  /** Merges the first requests that fit into one transaction, at least one. */
+  private List<Optional<MergeOutcome>> mergeFirst(
       List<MergeRequest> requests, Function<MergeRequest, SenderRights> rights) {
     String peerId = requests.get(0).peerId();
     List<Optional<MergeOutcome>> outcomes = new ArrayList<>();
-    try (PendingCommits.Update update = pending.update(peerId);
+    try (var step = new MergeStep(memory, largeSteps, null);
+        PendingCommits.Update update = pending.update(peerId);
         Transaction transaction = database.begin(new Origin.Remote(peerId))) {
       // A rejected commit is submitted again, and counted then.
       PeerAdmissions.Session session = admissions.begin(transaction, peerId, new Rejections());
@@ -79,11 +92,14 @@ final class MergeTransactions {
       }
       for (MergeRequest request : requests) {
         MergeOutcome outcome =
-            merge(transaction, session, request, request.cid(), rights.apply(request));
+            merge(transaction, step, session, request, request.cid(), rights.apply(request));
         boolean isStored =
             outcome instanceof MergeOutcome.Applied || outcome instanceof MergeOutcome.MissingKeys;
         outcomes.add(
             Optional.of(isStored ? update.record(transaction, request, outcome) : outcome));
+        if (step.isFull()) {
+          break;
+        }
       }
       transaction.commit();
       return outcomes;
@@ -107,13 +123,12 @@ final class MergeTransactions {
       if (outcome instanceof MergeOutcome.Refused refused) {
         refusals.addAll(refused.refusals());
         outcome = refused.others();
+        left.clear(); // each later stage would meet the same refusals
       }
       if (!(outcome instanceof MergeOutcome.Applied applied)) {
         return outcome;
       }
-      if (tip.equals(request.cid())) {
-        authorization.complete();
-      }
+
       commits += applied.commits();
       for (int i = applied.left().size() - 1; i >= 0; i--) {
         left.addFirst(applied.left().get(i));
@@ -159,16 +174,20 @@ final class MergeTransactions {
   private MergeOutcome mergeStage(
       MergeRequest request, Cid tip, SenderRights rights, HistoryAuthorization authorization) {
     String peerId = request.peerId();
-    try (PendingCommits.Update update = pending.update(peerId);
+    try (var step = new MergeStep(memory, largeSteps, request.cid());
+        PendingCommits.Update update = pending.update(peerId);
         Transaction transaction = database.begin(new Origin.Remote(peerId))) {
       PeerAdmissions.Session session =
           authorization.of(admissions.begin(transaction, peerId, rejections));
-      MergeOutcome outcome = merge(transaction, session, request, tip, rights);
+      MergeOutcome outcome = merge(transaction, step, session, request, tip, rights);
       if (tip.equals(request.cid()) || !(outcome instanceof MergeOutcome.Applied)) {
         outcome = update.record(transaction, request, outcome);
       }
       if (!(outcome instanceof MergeOutcome.KeyWaitFull)) {
         transaction.commit();
+      }
+      if (tip.equals(request.cid())) {
+        authorization.complete(step);
       }
       return outcome;
     } catch (DefraException e) {
@@ -183,6 +202,7 @@ final class MergeTransactions {
 
   private static MergeOutcome merge(
       Transaction transaction,
+      MergeStep step,
       PeerAdmissions.Session session,
       MergeRequest request,
       Cid tip,
@@ -194,6 +214,7 @@ final class MergeTransactions {
     if (request.docId() != null && !request.fetched().containsKey(tip)) {
       merger.select(collection.collectionId(), request.docId());
     }
+    merger.useStep(step);
     merger.useDecoded(request.decoded());
     MergeOutcome outcome =
         merger.merge(collection, tip, request.fetched(), COMMITS_PER_TRANSACTION, admission);

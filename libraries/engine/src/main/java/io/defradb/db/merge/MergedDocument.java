@@ -64,6 +64,8 @@ final class MergedDocument {
       throw MergeSource.fault("malformed DocID");
     }
     byte[] stored = target.overlay().get(ColumnFamilies.STATE, key);
+    // The record is held as it was, decoded, in an image, and as it will be.
+    context.source().step().use(stored == null ? 0 : 4L * stored.length);
     this.applier =
         new DocumentApplier(
             target, collection, docId, key, stored == null ? null : target.decode(docId, stored));
@@ -240,17 +242,21 @@ final class MergedDocument {
     int number = StoredFields.number(collection, name);
     List<Cid> heads = new ArrayList<>(applier.state().heads(number).cids());
     heads.addAll(deferred);
-    List<FieldReplay.FieldBlock> chain = history.chain(name, heads);
-    chain.forEach(part -> fields.requireField(name, part.block().delta()));
-    history.replay(applier.state(), number, chain);
+    history.visit(name, heads, part -> fields.requireField(name, part.block().delta()));
+    history.replay(applier.state(), name, heads);
     Cid tip = applier.state().heads().cids().get(0);
     applier.finishLate(tip, context.source().requireBlock(tip), name);
     context.deferredFields().forget(shortId, name, docId);
-    for (FieldReplay.FieldBlock part : chain) {
-      if (!fields.fits(name, context.value(part.block()))) {
-        context.deferredFields().noteTypeMismatch(shortId, name, docId, part.cid(), part.block());
-      }
-    }
+    history.visit(
+        name,
+        heads,
+        part -> {
+          if (!fields.fits(name, context.value(part.block()))) {
+            context
+                .deferredFields()
+                .noteTypeMismatch(shortId, name, docId, part.cid(), part.block());
+          }
+        });
   }
 
   private boolean isUnset(int number) {
@@ -265,8 +271,7 @@ final class MergedDocument {
   private void replay() {
     for (int number : replayed) {
       String name = collection.fields().get(collection.indexOfNumber(number)).name();
-      history.replay(
-          applier.state(), number, history.chain(name, applier.state().heads(number).cids()));
+      history.replay(applier.state(), name, applier.state().heads(number).cids());
     }
     replayed.clear();
   }

@@ -14,7 +14,6 @@ import io.defradb.multiformats.Cid;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -29,25 +28,27 @@ import java.util.Set;
  */
 final class PendingBlockCleaner {
   private static final int COMMITS_AT_ONCE = 1_000;
-  private static final int DELETED_AT_ONCE = 50_000;
 
   private final Database database;
+  private final int blocksMax;
 
-  PendingBlockCleaner(Database database) {
+  /** Creates a cleaner that examines and deletes at most {@code blocksMax} blocks at a time. */
+  PendingBlockCleaner(Database database, int blocksMax) {
     this.database = database;
+    this.blocksMax = blocksMax;
   }
 
   /**
-   * The pending blocks that can be reached from some commits.
+   * The first pending blocks that can be reached from some commits.
    *
-   * @param blocks each after one that links to it
    * @param documents that the blocks belong to
+   * @param rest where the traversal continues; empty at its end
    */
-  private record Below(Set<Cid> blocks, Set<DocId> documents) {
-    static Below of(Collection<Cid> commits, Transaction transaction) {
-      var below = new Below(new LinkedHashSet<>(), new HashSet<>());
-      Deque<Cid> open = new ArrayDeque<>(commits);
-      while (!open.isEmpty()) {
+  private record Below(Set<Cid> blocks, Set<DocId> documents, Deque<Cid> rest) {
+    static Below of(Collection<Cid> commits, Transaction transaction, int blocksMax) {
+      Deque<Cid> open = new ArrayDeque<>(new LinkedHashSet<>(commits));
+      var below = new Below(new HashSet<>(), new HashSet<>(), open);
+      while (!open.isEmpty() && below.blocks.size() < blocksMax) {
         Cid cid = open.remove();
         if (!below.blocks.contains(cid) && !transaction.merger().isApplied(cid)) {
           Bytes raw = transaction.commits().raw(cid);
@@ -57,6 +58,7 @@ final class PendingBlockCleaner {
           }
         }
       }
+      open.removeIf(below.blocks::contains);
       return below;
     }
 
@@ -85,21 +87,33 @@ final class PendingBlockCleaner {
   void forget(List<Cid> tips) {
     for (int i = 0; i < tips.size(); i += COMMITS_AT_ONCE) {
       List<Cid> part = tips.subList(i, Math.min(tips.size(), i + COMMITS_AT_ONCE));
-      delete(blocks(part), part);
+      Deque<Collection<Cid>> starts = new ArrayDeque<>();
+      for (Collection<Cid> start = part; !start.isEmpty(); start = below(start).rest) {
+        starts.push(start);
+      }
+      starts.forEach(start -> deleteBlocks(below(start)));
+      deleteCommits(part);
     }
   }
 
-  /** Returns the pending blocks that only {@code tips} need, each before one that links to it. */
-  private List<Cid> blocks(List<Cid> tips) {
-    try (Transaction transaction = database.begin(true)) {
-      Below below = Below.of(tips, transaction);
-      List<Cid> blocks = new ArrayList<>(below.blocks);
-      if (!blocks.isEmpty()) {
-        List<Cid> holders = holders(below.documents, transaction.local());
-        blocks.removeAll(Below.of(holders, transaction).blocks);
-      }
-      Collections.reverse(blocks);
-      return blocks;
+  private Below below(Collection<Cid> start) {
+    return database.read(transaction -> Below.of(start, transaction, blocksMax));
+  }
+
+  private void deleteBlocks(Below below) {
+    Collection<Cid> held =
+        below.blocks.isEmpty()
+            ? List.of()
+            : database.read(transaction -> holders(below.documents, transaction.local()));
+    while (!held.isEmpty()) {
+      Below needed = below(held);
+      below.blocks.removeAll(needed.blocks);
+      held = needed.rest;
+    }
+    try (Transaction transaction = database.begin(Origin.LOCAL)) {
+      transaction.markRepeatable();
+      below.blocks.forEach(transaction.merger()::drop);
+      transaction.commit();
     }
   }
 
@@ -118,16 +132,9 @@ final class PendingBlockCleaner {
     return holders;
   }
 
-  private void delete(List<Cid> blocks, List<Cid> wants) {
-    for (int i = 0; i < blocks.size(); i += DELETED_AT_ONCE) {
-      List<Cid> part = blocks.subList(i, Math.min(blocks.size(), i + DELETED_AT_ONCE));
-      try (Transaction transaction = database.begin(Origin.LOCAL)) {
-        part.forEach(transaction.merger()::drop);
-        transaction.commit();
-      }
-    }
+  private void deleteCommits(List<Cid> tips) {
     try (Transaction transaction = database.begin(Origin.LOCAL)) {
-      wants.forEach(cid ->
+      tips.forEach(cid ->
           PendingCommitStore.remove(transaction.local(), PendingCommit.Reason.BLOCKS, null, cid));
       transaction.commit();
     }

@@ -37,6 +37,7 @@ public final class PendingCommits {
   private final Database database;
   private final InstantSource clock;
   private final KeyWaitLimiter limiter;
+  private final int trackedBlocks;
 
   /**
    * Write-locked while pending blocks are deleted, because commits acknowledged meanwhile may need
@@ -50,6 +51,7 @@ public final class PendingCommits {
   PendingCommits(Database database, InstantSource clock, MergeLimits limits) {
     this.database = database;
     this.clock = clock;
+    this.trackedBlocks = limits.memory().trackedBlocks();
     this.limiter = new KeyWaitLimiter(database, clock, limits);
   }
 
@@ -168,6 +170,7 @@ public final class PendingCommits {
 
   private void storeOnce(MergeRequest request) {
     try (Transaction transaction = database.begin(Origin.LOCAL)) {
+      transaction.markRepeatable();
       LocalState local = transaction.local();
       if (isErased(request, transaction)) {
         return;
@@ -229,7 +232,7 @@ public final class PendingCommits {
     if (!expired.isEmpty()) {
       cleanupLock.writeLock().lock();
       try {
-        new PendingBlockCleaner(database).forget(expired);
+        new PendingBlockCleaner(database, trackedBlocks).forget(expired);
       } finally {
         cleanupLock.writeLock().unlock();
       }

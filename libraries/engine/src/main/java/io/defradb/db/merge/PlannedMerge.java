@@ -9,6 +9,8 @@ import io.defradb.db.account.NoticeStore;
 import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.apply.CollectionApplier;
 import io.defradb.db.identity.Generations;
+import io.defradb.db.keys.ColumnFamilies;
+import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.keys.DocumentRecord;
 import io.defradb.db.local.LocalState;
 import io.defradb.db.log.EncodedBlock;
@@ -17,6 +19,7 @@ import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
 import io.defradb.document.ValueCbor;
 import io.defradb.error.DefraException;
+import io.defradb.heap.PeerMemory;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionField;
@@ -38,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  * the merge, asks the admission, and applies the commits. Not thread-safe.
  */
 final class PlannedMerge {
-  private static final long BYTES_MAX = 32L << 20;
+  /** A value is held as a block, decoded, in the image of the next change, and in a frame. */
+  private static final int VALUE_COPIES = 4;
 
   private final MergeContext context;
   private final MergeSource source;
@@ -48,6 +52,9 @@ final class PlannedMerge {
   private final CollectionVersion requested;
   private final Cid tip;
   private final MergePlan plan;
+
+  /** The commits of one transaction, and the estimated memory that they need. */
+  private record Part(List<PlannedCommit> commits, long bytes) {}
 
   PlannedMerge(
       MergeContext context,
@@ -75,7 +82,8 @@ final class PlannedMerge {
       admission.requireStorable(waiting()); // they are acknowledged before they are applied
       return new MergeOutcome.MissingKeys(plan.missingKeys(), plan.bytes());
     }
-    List<PlannedCommit> commits = first(collections(), commitsMax);
+    Part part = first(collections(), commitsMax);
+    List<PlannedCommit> commits = part.commits;
     if (commits.stream().anyMatch(commit -> commit.collection().policy() != null)) {
       CommitCollections collections = collections();
       var filter = new CommitFilter(context, collections, admission);
@@ -84,7 +92,7 @@ final class PlannedMerge {
         return applyAuthorized(first(collections, commitsMax), filter, admission);
       }
     }
-    List<DefraException> violations = apply(commits, admission);
+    List<DefraException> violations = apply(part, admission);
     List<Cid> stages = plan.stages(commits.size(), commitsMax);
     source.pruned().advanceReturn(requested, commits.size(), stages, source::isApplied);
     return new MergeOutcome.Applied(commits.size(), stages, violations);
@@ -108,26 +116,73 @@ final class PlannedMerge {
   }
 
   /** Returns the first commits of the plan that fit into one transaction, at least one. */
-  private List<PlannedCommit> first(CommitCollections collections, int commitsMax) {
+  private Part first(CommitCollections collections, int commitsMax) {
     List<PlannedCommit> commits = new ArrayList<>();
+    Map<DocId, ImageSize> images = new HashMap<>();
     long bytes = 0;
     for (MergePlan.Step next : plan.steps().subList(0, Math.min(plan.steps().size(), commitsMax))) {
       Block block = source.requireBlock(next.cid());
-      for (DagLink link : block.links()) {
-        Bytes raw = source.raw(link.cid());
-        bytes += raw == null ? 0 : raw.length();
-      }
-      if (bytes > BYTES_MAX && !commits.isEmpty()) {
+      var commit = new PlannedCommit(context, next.cid(), block, collections.of(block));
+      long more = memory(commit, images);
+      if (bytes + more > source.step().limits().stepBytes() && !commits.isEmpty()) {
         break;
       }
-      commits.add(new PlannedCommit(context, next.cid(), block, collections.of(block)));
+      bytes += more;
+      commits.add(commit);
     }
-    return commits;
+    return new Part(commits, bytes);
   }
 
-  private MergeOutcome applyAuthorized(
-      List<PlannedCommit> commits, CommitFilter filter, CommitAdmission admission) {
-    List<DefraException> violations = apply(commits, admission);
+  /** Estimates the memory of a commit. The log gets the whole document with each one. */
+  private long memory(PlannedCommit commit, Map<DocId, ImageSize> images) {
+    long bytes = 4L * PeerMemory.BLOCK_BYTES;
+    DocId docId = commit.docId();
+    if (docId == null) {
+      return bytes;
+    }
+    ImageSize image =
+        images.computeIfAbsent(docId, any -> new ImageSize(storedBytes(commit, docId)));
+    for (DagLink link : commit.block().links()) {
+      Bytes raw = source.raw(link.cid());
+      int length = raw == null ? 0 : raw.length();
+      image.add(link.name(), length);
+      bytes += (long) VALUE_COPIES * length;
+    }
+    return bytes + image.bytes;
+  }
+
+  /** Saves the look-up for a single commit, whose {@link MergedDocument} counts the record. */
+  private int storedBytes(PlannedCommit commit, DocId docId) {
+    if (plan.steps().size() == 1 || source.hasNewDocument()) {
+      return 0;
+    }
+    byte[] key =
+        DocumentKey.of(target.catalog().shortId(commit.collection().collectionId()), docId);
+    byte[] stored = key == null ? null : target.overlay().getUntracked(ColumnFamilies.STATE, key);
+    return stored == null ? 0 : stored.length;
+  }
+
+  /** The upper bound of a document's size while its fields change. */
+  private static final class ImageSize {
+    private final Map<String, Integer> largest = new HashMap<>();
+    private long bytes;
+
+    ImageSize(int storedBytes) {
+      bytes = storedBytes;
+    }
+
+    void add(String field, int length) {
+      int growth = length - largest.getOrDefault(field, 0);
+      if (growth > 0) {
+        largest.put(field, length);
+        bytes += growth;
+      }
+    }
+  }
+
+  private MergeOutcome applyAuthorized(Part part, CommitFilter filter, CommitAdmission admission) {
+    List<PlannedCommit> commits = part.commits;
+    List<DefraException> violations = apply(part, admission);
     Set<Cid> applied = commits.stream().map(PlannedCommit::cid).collect(Collectors.toSet());
     return new MergeOutcome.Refused(
         new MergeOutcome.Applied(commits.size(), filter.left(applied), violations),
@@ -135,7 +190,9 @@ final class PlannedMerge {
   }
 
   /** Applies the commits unless the admission throws. Returns violations of unique indexes. */
-  private List<DefraException> apply(List<PlannedCommit> commits, CommitAdmission admission) {
+  private List<DefraException> apply(Part part, CommitAdmission admission) {
+    source.step().use(part.bytes);
+    List<PlannedCommit> commits = part.commits;
     Map<DocId, Cid> last = new HashMap<>();
     for (PlannedCommit commit : commits) {
       DocId docId = commit.docId();

@@ -9,6 +9,7 @@ import io.defradb.db.CommitAdmission;
 import io.defradb.db.CommitReader;
 import io.defradb.db.DocumentSummary;
 import io.defradb.db.MergeOutcome;
+import io.defradb.db.MergeStep;
 import io.defradb.db.UnappliedField;
 import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.keys.ColumnFamilies;
@@ -90,6 +91,11 @@ public final class StoreMerger implements BlockMerger {
   @Override
   public Block decode(Cid cid, Bytes raw) {
     return source.decode(cid, raw);
+  }
+
+  @Override
+  public void useStep(MergeStep step) {
+    source.useStep(step);
   }
 
   @Override
@@ -196,6 +202,7 @@ public final class StoreMerger implements BlockMerger {
     int shortId = target.catalog().shortId(collection.collectionId());
     List<DeferredFields.Chain> chains =
         context.deferredFields().next(shortId, fieldName, after, documentsMax);
+    long bytesMax = target.commits().bytes() + source.step().limits().stepBytes();
     for (DeferredFields.Chain chain : chains) {
       int commits = target.commits().size();
       try {
@@ -205,6 +212,9 @@ public final class StoreMerger implements BlockMerger {
           throw failure;
         }
         target.commits().removeFrom(commits); // the field stays unset, and is reported
+      }
+      if (target.commits().bytes() > bytesMax) {
+        return chain.docId();
       }
     }
     return chains.size() < documentsMax ? null : chains.get(documentsMax - 1).docId();

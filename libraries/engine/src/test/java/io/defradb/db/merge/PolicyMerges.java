@@ -6,6 +6,7 @@ import io.defradb.db.MergeOutcome;
 import io.defradb.db.OfferedCommit;
 import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
+import io.defradb.heap.PeerMemory;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
 import java.time.Instant;
@@ -33,7 +34,16 @@ public record PolicyMerges(String self) implements PeerAdmissions, RightsSource,
             database,
             workers,
             clock,
-            new MergeLimits(queuedMax, limits.waitingCommits(), limits.waitingBytes()));
+            new MergeLimits(
+                queuedMax, limits.waitingCommits(), limits.waitingBytes(), limits.memory()));
+  }
+
+  /** Creates a queue that merges within {@code memory}. */
+  public static MergeQueue queue(
+      Database database, Executor workers, InstantSource clock, PeerMemory memory) {
+    MergeLimits all = MergeLimits.DEFAULT;
+    var limits = new MergeLimits(all.queued(), all.waitingCommits(), all.waitingBytes(), memory);
+    return new PolicyMerges("").queue(database, workers, clock, limits);
   }
 
   public MergeQueue queue(

@@ -9,6 +9,7 @@ import io.defradb.db.MergeOutcome.MissingKeys;
 import io.defradb.db.Transaction;
 import io.defradb.db.write.WriteRandom;
 import io.defradb.document.DocId;
+import io.defradb.heap.PeerMemory;
 import io.defradb.multiformats.Cid;
 import java.time.Instant;
 import java.util.HashSet;
@@ -22,7 +23,8 @@ import org.junit.jupiter.api.Test;
 /** The commits that wait for encryption keys are limited, and none of them is dropped. */
 class KeyWaitLimitTest {
   private static final String SDL = "type User { name: String }";
-  private static final MergeLimits EIGHT_COMMITS = new MergeLimits(100, 8, Long.MAX_VALUE);
+  private static final MergeLimits EIGHT_COMMITS =
+      new MergeLimits(100, 8, Long.MAX_VALUE, PeerMemory.ofProcess());
 
   private final Replica writer = new Replica(SDL, WriteRandom.of(new Random(1)), null);
   private final Replica reader = new Replica(SDL, WriteRandom.of(new Random(2)), null);
@@ -61,7 +63,7 @@ class KeyWaitLimitTest {
 
   @Test
   void givenLargeCommits_whenTheNodeRestarts_thenTheirBytesStillCount() {
-    var limits = new MergeLimits(100, 1_000, 70_000);
+    var limits = new MergeLimits(100, 1_000, 70_000, PeerMemory.ofProcess());
     assertThat(submitTen(queue(limits), "peer", 10_000)).isEqualTo(3);
     reader.restart();
     assertThat(submitTen(queue(limits), "peer", 10_000)).isZero();

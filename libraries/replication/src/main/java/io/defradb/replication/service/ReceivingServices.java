@@ -144,8 +144,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
             scheduler,
             warnings,
             host.id(),
-            views::rules,
-            PushLogReceiver.CIDS_MAX);
+            views::rules);
     unapplied = new UnappliedDocuments(transport.client);
     sentCommits = new SentCommits(transport.client);
     received = new ReceivedCollections(context, isSelective);

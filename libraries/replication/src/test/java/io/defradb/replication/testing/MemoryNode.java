@@ -10,6 +10,7 @@ import io.defradb.db.merge.Replica;
 import io.defradb.db.retention.summary.SummaryReader;
 import io.defradb.db.write.WriteRandom;
 import io.defradb.document.DocId;
+import io.defradb.heap.PeerMemory;
 import io.defradb.libp2p.host.NetworkHost;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.protocol.identify.Identify;
@@ -74,22 +75,22 @@ public final class MemoryNode {
   /** Creates a node. {@code keys} provides the keys of encrypted commits. */
   public MemoryNode(
       MemoryHosts hosts, String name, Replica replica, Function<NetworkHost, KeySource> keys) {
-    this(hosts, name, replica, keys, 1_000_000);
+    this(hosts, name, replica, keys, PeerMemory.ofProcess());
   }
 
-  /** Creates a node. For {@code cidsMax} see {@link PushLogReceiver}. */
+  /** Creates a node that fetches and merges within {@code memory}. */
   public MemoryNode(
       MemoryHosts hosts,
       String name,
       Replica replica,
       Function<NetworkHost, KeySource> keys,
-      int cidsMax) {
+      PeerMemory memory) {
     this.hosts = hosts;
     this.replica = replica;
     host = hosts.host(name);
     var workers = host.loop();
     scheduler = new Scheduler(host.loop(), workers, new Random(name.hashCode()));
-    merges = PolicyMerges.queue(replica.database(), workers, InstantSource.system(), 10_000);
+    merges = PolicyMerges.queue(replica.database(), workers, InstantSource.system(), memory);
     var client = new RpcClient(host);
     var identities =
         new PeerIdentities(client, host.id(), null, InstantSource.system(), peer -> false);
@@ -109,8 +110,7 @@ public final class MemoryNode {
             scheduler,
             new Warnings(replica.database(), scheduler, InstantSource.system()),
             host.id(),
-            () -> OpenRules.DEFAULT,
-            cidsMax);
+            () -> OpenRules.DEFAULT);
     protocols.serve(identities);
     protocols.serve(
         new PushLogServer(
@@ -234,9 +234,6 @@ public final class MemoryNode {
         CollectionVersion collection, DocId docId, Cid commit, PeerId from) {
       return CompletableFuture.completedFuture(null);
     }
-
-    @Override
-    public void notePart(CollectionVersion collection, DocId docId, Cid commit) {}
 
     @Override
     public CompletionStage<Verdict> classifyBlocks(

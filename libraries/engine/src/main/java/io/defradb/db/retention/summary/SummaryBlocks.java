@@ -8,6 +8,7 @@ import io.defradb.db.keys.StoredFields;
 import io.defradb.db.retention.marker.HistoryCut;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.heap.PeerMemory;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
@@ -27,7 +28,8 @@ import java.util.Set;
  * For one thread at a time.
  */
 public final class SummaryBlocks {
-  private static final long BYTES_MAX = 32L << 20;
+  private static final long BYTES_MAX =
+      Math.min(32L << 20, PeerMemory.ofProcess().spareBytes() / 4);
 
   private final CollectionVersion collection;
   private final Deque<Cid> open = new ArrayDeque<>();

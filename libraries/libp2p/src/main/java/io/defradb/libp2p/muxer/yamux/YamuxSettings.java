@@ -33,16 +33,19 @@ public record YamuxSettings(
   /** Initial receive window of a stream for each side; fixed by the protocol. */
   public static final int INITIAL_WINDOW_BYTES = 256 * 1024;
 
+  private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
+
+  /** The windows and buffers are smaller in a small heap. */
   public static final YamuxSettings DEFAULT =
       new YamuxSettings(
           512,
           256,
-          4 << 20,
+          (int) Math.max(INITIAL_WINDOW_BYTES, Math.min(4 << 20, HEAP_BYTES / 64)),
           16 << 20,
           4 << 20,
           Duration.ofSeconds(60),
           Duration.ofSeconds(10),
-          96 << 20,
+          Math.max(8 << 20, Math.min(96 << 20, HEAP_BYTES / 5)),
           8192);
 
   /** Returns these settings with other limits for all sessions together. */

@@ -83,7 +83,7 @@ public record GossipSettings(
           3,
           1000,
           1 << 16,
-          16 << 20,
+          (int) Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 16),
           4 << 20,
           4096,
           1 << 16,

@@ -30,6 +30,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BatchReader {
   private final Database database;
-  private final PushItems reader;
+  private final Supplier<PushItems> readers;
   private final PeerId peer;
   private final PushTarget target;
   private final PushRecipient recipient;
@@ -73,7 +74,7 @@ final class BatchReader {
       @Nullable ReplicatorStore replicators,
       FilterCompiler filterCompiler) {
     this.database = database;
-    this.reader = new PushItems(self, peer, target, replicators != null);
+    this.readers = () -> new PushItems(self, peer, target, replicators != null);
     this.peer = peer;
     this.target = target;
     this.pacer = target.pacer();
@@ -200,6 +201,7 @@ final class BatchReader {
   List<PushItem> pending(Collection<String> names, Map<DocId, List<Cid>> peerHeads) {
     try (Transaction transaction = database.beginSynced()) {
       var progress = new PushProgress(transaction, peer);
+      PushItems reader = readers.get();
       List<PushItem> items = new ArrayList<>();
       for (String name : names) {
         CollectionVersion collection = active(transaction, name);
@@ -212,13 +214,14 @@ final class BatchReader {
           Set<Cid> known = Set.copyOf(peerHeads.getOrDefault(docId, List.of()));
           items.add(
               changedDocument(
+                  reader,
                   docId,
                   transaction,
                   any -> false,
                   (all, shared) -> shared.stream().filter(head -> !known.contains(head)).toList(),
                   below -> !known.contains(below)));
         } else {
-          items.add(chain(collection, transaction));
+          items.add(chain(reader, collection, transaction));
         }
       }
       return items;
@@ -232,6 +235,7 @@ final class BatchReader {
     CollectionVersion collection = active(transaction, collectionId);
     var selection = new DocumentSelection(transaction, peer, state, recipient, matcher);
     List<PushItem> items = new ArrayList<>();
+    PushItems reader = readers.get();
     DocId last = null;
     int count = 0;
     if (collection != null) {
@@ -241,23 +245,23 @@ final class BatchReader {
               .scan(collection, after.isEmpty() ? null : new DocId(after), true)) {
         for (StoredDocument next = documents.next();
             next != null && count < max;
-            next = count < max ? documents.next() : null) {
+            next = count < max && !reader.isFull() ? documents.next() : null) {
           last = next.docId();
           count++;
           if (recipient.mayRead(transaction, collectionId, last)
               && selection.selects(collection, next, Occasion.EXISTING)
               && forgotten.admits(transaction, collection, last)) {
-            items.add(existingDocument(last, collection, transaction));
+            items.add(existingDocument(reader, last, collection, transaction));
           }
         }
       }
     }
-    boolean isDone = count < max;
+    boolean isDone = count < max && !reader.isFull();
     if (isDone
         && collection != null
         && collection.isBranchable()
         && !state.isFiltered(collectionId)) {
-      items.add(chain(collection, transaction));
+      items.add(chain(reader, collection, transaction));
     }
     pacer.selected(peer, group, count);
     String position = isDone || last == null ? null : last.text();
@@ -277,12 +281,13 @@ final class BatchReader {
       return null;
     }
     var selection = new DocumentSelection(transaction, peer, state, recipient, matcher);
-    List<PushItem> items = changedDocuments(segment, selection, transaction);
+    PushItems reader = readers.get();
+    List<PushItem> items = changedDocuments(reader, segment, selection, transaction);
     for (String collectionId : segment.chains) {
       transaction
           .catalog()
           .activeById(collectionId)
-          .ifPresent(collection -> items.add(chain(collection, transaction)));
+          .ifPresent(collection -> items.add(chain(reader, collection, transaction)));
     }
     pacer.selected(peer, group, segment.changes);
     long end = segment.lastSeq;
@@ -297,7 +302,7 @@ final class BatchReader {
 
   /** Reads the documents of a segment that the filters select. */
   private List<PushItem> changedDocuments(
-      LogSegment segment, DocumentSelection selection, Transaction transaction) {
+      PushItems reader, LogSegment segment, DocumentSelection selection, Transaction transaction) {
     List<PushItem> items = new ArrayList<>();
     boolean isBacklog = segment.isFull && target.takesBatches(peer);
     Map<String, Boolean> unchecked = new HashMap<>();
@@ -317,14 +322,15 @@ final class BatchReader {
                         docId, changed.headsAtEnd(all, segment.lastSeq, transaction.commits()), all)
                     : shared;
         transaction.commits().prefetch(changed.lastSeq());
-        items.add(changedDocument(docId, transaction, isUnchecked, choice, changed::contains));
+        items.add(
+            changedDocument(reader, docId, transaction, isUnchecked, choice, changed::contains));
       }
     });
     for (DocId docId : segment.received) {
       if (selection.selectsReturned(docId)) {
         items.add(
             changedDocument(
-                docId, transaction, isUnchecked, (all, shared) -> shared, any -> false));
+                reader, docId, transaction, isUnchecked, (all, shared) -> shared, any -> false));
       }
     }
     return items;
@@ -337,6 +343,7 @@ final class BatchReader {
    * @param choice maps all heads and the shared heads to the heads to push
    */
   private PushItem changedDocument(
+      PushItems reader,
       DocId docId,
       Transaction transaction,
       Predicate<String> isUnchecked,
@@ -360,7 +367,7 @@ final class BatchReader {
 
   /** Reads a document that the peer may read, and of which it has nothing. */
   private PushItem existingDocument(
-      DocId docId, CollectionVersion collection, Transaction transaction) {
+      PushItems reader, DocId docId, CollectionVersion collection, Transaction transaction) {
     CommitReader commits = transaction.commits();
     Optional<CommitReader.Tip> tip = commits.tip(collection, docId);
     tip.ifPresent(found -> commits.prefetch(found.seq()));
@@ -373,7 +380,7 @@ final class BatchReader {
         below -> true);
   }
 
-  private PushItem chain(CollectionVersion collection, Transaction transaction) {
+  private PushItem chain(PushItems reader, CollectionVersion collection, Transaction transaction) {
     return recipient.mayRead(transaction, collection.collectionId(), null)
         ? reader.chain(collection, transaction)
         : new PushItem(collection.collectionId(), List.of());

@@ -2,6 +2,7 @@ package io.defradb.replication.job.replicator;
 
 import io.defradb.dag.Block;
 import io.defradb.db.CommitReader;
+import io.defradb.heap.PeerMemory;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.protocol.push.PushLog;
 import java.time.Duration;
@@ -34,7 +35,8 @@ record HistoryStages(List<Segment> segments, long height) {
 
   private static final int COMMITS_MIN = 12;
   private static final int SEGMENT_COMMITS = 4;
-  private static final int COMMITS_MAX = 1 << 15;
+  private static final int COMMITS_MAX =
+      Math.min(1 << 15, PeerMemory.ofProcess().trackedBlocks() / 4);
 
   /**
    * A segment: commits from {@code newest} down to {@code oldest}, each the parent of the previous

@@ -5,6 +5,7 @@ import io.defradb.dag.DagLink;
 import io.defradb.db.CommitReader;
 import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
+import io.defradb.heap.PeerMemory;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
@@ -20,11 +21,35 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the blocks of chosen heads in the form that a peer needs. It decides nothing about access.
- *
- * @param isReplicator false for a subscriber, which receives field values only on request
+ * Reads the blocks of chosen heads for one batch, in the form that a peer needs. Beyond a limit of
+ * memory it reads only the heads, and the peer fetches the rest. It decides nothing about access.
  */
-record PushItems(PeerId self, PeerId peer, PushTarget target, boolean isReplicator) {
+final class PushItems {
+  private static final long BYTES_MAX = PeerMemory.ofProcess().bufferBytes();
+  private static final int STAGE_BYTES = 4 * PeerMemory.BLOCK_BYTES;
+
+  private final PeerId self;
+  private final PeerId peer;
+  private final PushTarget target;
+  private final boolean isReplicator;
+  private long bytes;
+
+  /** {@code isReplicator} is false for a subscriber, which gets field values only on request. */
+  PushItems(PeerId self, PeerId peer, PushTarget target, boolean isReplicator) {
+    this.self = self;
+    this.peer = peer;
+    this.target = target;
+    this.isReplicator = isReplicator;
+  }
+
+  boolean isReplicator() {
+    return isReplicator;
+  }
+
+  boolean isFull() {
+    return bytes >= BYTES_MAX;
+  }
+
   /** Reads heads of a document. {@code isLacking} tests whether the peer needs an ancestor. */
   PushItem document(
       DocId docId,
@@ -40,7 +65,8 @@ record PushItems(PeerId self, PeerId peer, PushTarget target, boolean isReplicat
     List<PushItem.Stage> stages = new ArrayList<>();
     long height = 0;
     for (Cid head : heads) {
-      var history = HistoryStages.below(commits, head, isLacking);
+      var history = HistoryStages.below(commits, head, isFull() ? any -> false : isLacking);
+      bytes += (long) STAGE_BYTES * history.segments().size();
       for (HistoryStages.Segment segment : history.segments()) {
         PushLog.read(commits::raw, docId, segment.newest(), collectionId, self)
             .ifPresent(log -> stages.add(new PushItem.Stage(log, lastOf(commits, segment))));
@@ -92,9 +118,11 @@ record PushItems(PeerId self, PeerId peer, PushTarget target, boolean isReplicat
       CommitReader commits,
       Predicate<Cid> isLacking) {
     Bytes raw = commits.raw(cid);
-    if (raw != null && isReplicator && target.takesBlocks(peer)) {
+    if (raw != null && isReplicator && !isFull() && target.takesBlocks(peer)) {
       BundledBlocks below = BundledBlocks.ofCall(commits, cid, isLacking);
-      logs.add(new PushLog(docId, cid, collectionId, self, raw, below.blocks(), below.byCid()));
+      var log = new PushLog(docId, cid, collectionId, self, raw, below.blocks(), below.byCid());
+      bytes += log.blockBytes() + (long) PeerMemory.BLOCK_BYTES * log.below().size();
+      logs.add(log);
     } else if (raw != null) {
       logs.add(new PushLog(docId, cid, collectionId, self, raw));
     }

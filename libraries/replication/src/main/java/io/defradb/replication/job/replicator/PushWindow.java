@@ -1,5 +1,6 @@
 package io.defradb.replication.job.replicator;
 
+import io.defradb.heap.PeerMemory;
 import io.defradb.replication.protocol.push.PushLog;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -18,7 +19,7 @@ final class PushWindow {
   private static final int GROWTH = 3;
 
   /** Limits the bytes of the blocks. Their decoded forms take about as much memory again. */
-  private static final long BYTES_MAX = 8 << 20;
+  private static final long BYTES_MAX = PeerMemory.ofProcess().bufferBytes() / 4;
 
   private static final Duration FAST = Duration.ofSeconds(1);
   private static final Duration SLOW = Duration.ofSeconds(2);

@@ -101,14 +101,6 @@ public final class KeptHistory implements RemovedHistory {
     var unused = new MissedDepartures(returns, collection).fetch(List.of(docId));
   }
 
-  @Override
-  public void notePart(CollectionVersion collection, DocId docId, Cid commit) {
-    update(
-        collection,
-        docId,
-        marker -> marker.isReturning() ? marker.withParts(List.of(commit)) : marker);
-  }
-
   private void update(CollectionVersion collection, DocId docId, UnaryOperator<Eviction> change) {
     ConflictRetry.OWN.commit(
         database,

@@ -3,6 +3,7 @@ package io.defradb.replication.protocol.batch;
 import io.defradb.error.Causes;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.heap.PeerMemory;
 import io.defradb.libp2p.host.FairShareLimiter;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.transport.EventLoop;
@@ -33,7 +34,10 @@ import org.slf4j.Logger;
 @SuppressWarnings("FutureReturnValueIgnored") // failures complete the response
 final class BatchQueue {
   private static final Logger LOG = Loggers.get("net");
-  private static final int RUNNING_MAX = 8;
+  private static final PeerMemory MEMORY = PeerMemory.ofProcess();
+
+  /** An unpacked batch takes a few megabytes. */
+  private static final int RUNNING_MAX = Math.min(8, MEMORY.threadsMax());
 
   /**
    * Among many streams, batches wait for each other, so that they share wake-ups and disk syncs.
@@ -43,7 +47,7 @@ final class BatchQueue {
   private static final int GATHERING_MILLIS_MAX = 60;
 
   /** Maximum size of all waiting batches, and the guaranteed share of a peer. */
-  private static final int BYTES_MAX = 32 << 20;
+  private static final int BYTES_MAX = Math.max(2 * BatchMessages.BYTES_MAX, MEMORY.bufferBytes());
 
   private static final int FAIR_BYTES = 64 << 10;
 

@@ -10,6 +10,7 @@ import io.defradb.db.merge.SenderRights;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.heap.PeerMemory;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 record DeliveredKeys(KeyContext context, PeerId sender, Map<DocId, List<SentKey>> keys) {
   /** Limits the search of one delivery. Older keys are fetched after the merge. */
-  private static final int BLOCKS_MAX = 50_000;
+  private static final int BLOCKS_MAX = Math.min(50_000, PeerMemory.ofProcess().trackedBlocks());
 
   /**
    * Requests the keys for commits of one peer. Fails with BUSY, so that the delivery is repeated.

@@ -5,6 +5,8 @@ import io.defradb.dag.BlockCodec;
 import io.defradb.db.Transaction;
 import io.defradb.db.merge.MergeQueue;
 import io.defradb.document.DocId;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
@@ -130,7 +132,7 @@ final class BundleFetch {
         if (bundle != null) {
           bundle.blocks().put(cid, block);
           bytes += block.length();
-          services.memoryBudget().addBytes(block.length());
+          services.memoryBudget().hold(block.length());
           if (BlockCodec.isCommit(block.unsafeArray())) {
             BlockCodec.read(block.unsafeArray())
                 .below()
@@ -139,7 +141,7 @@ final class BundleFetch {
         }
       }
       if (bytes > REQUEST_BYTES_MAX || services.memoryBudget().isFull(bytes)) {
-        throw FetchMemoryBudget.tooManyBlocks();
+        throw new DefraException(ErrorCode.BUSY, "too many blocks are being fetched");
       }
       return bytes > before;
     }
@@ -160,7 +162,7 @@ final class BundleFetch {
 
     synchronized void release() {
       wanted.clear();
-      services.memoryBudget().release(bytes, 0);
+      services.memoryBudget().hold(-bytes);
     }
   }
 }

@@ -6,6 +6,7 @@ import io.defradb.dag.BlockCodec;
 import io.defradb.db.BlockMerger;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
+import io.defradb.db.keys.Head;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
@@ -13,6 +14,8 @@ import io.defradb.libp2p.protocol.bitswap.BlockSession;
 import io.defradb.libp2p.transport.LinkException;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.protocol.push.FetchFrontier.Kind;
+import io.defradb.replication.protocol.push.FetchFrontier.Link;
 import io.defradb.replication.protocol.subdag.SubDagRequest;
 import io.defradb.replication.protocol.subdag.SubDags;
 import java.time.Duration;
@@ -20,18 +23,16 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -41,12 +42,11 @@ import org.jspecify.annotations.Nullable;
  * the commit first. If older commits are missing and the sender supports {@link SubDags}, it then
  * requests everything at once, and finally the remaining blocks individually. The links of each
  * received block are examined immediately. The fetch ends when no request is running; the merge
- * detects blocks that are still missing. Received blocks are kept in memory up to a limit, then in
- * the store.
+ * detects blocks that are still missing. Received blocks are kept in memory within the {@link
+ * FetchMemoryBudget}, then in the store.
  */
 final class DagFetch {
   private static final Duration BLOCK_LIMIT = Duration.ofSeconds(10);
-  private static final int BYTES_MAX = 16 << 20;
 
   /**
    * Maximum size of all blocks below one commit, far above any real one; a larger commit is never
@@ -56,7 +56,14 @@ final class DagFetch {
 
   private static final int UNDER_WAY_MAX = 256;
 
+  /** The size that a block is expected to have until the fetch has received a larger one. */
+  private static final int EXPECTED_BYTES_MIN = 32 << 10;
+
+  /** The blocks after which a sender that has rejected or ended a sub-DAG is asked again. */
+  private static final int SUB_DAG_PAUSE_BLOCKS = 256;
+
   private final Services services;
+  private final FetchMemoryBudget budget;
   private final BlockSession session;
   private final PeerId from;
   private final PossiblyPrunedBlocks pruned;
@@ -64,29 +71,25 @@ final class DagFetch {
   private final Supplier<List<Cid>> known;
   private final Consumer<Map<Cid, Bytes>> store;
   private final CompletableFuture<Map<Cid, Bytes>> result = new CompletableFuture<>();
-  private final Set<Cid> seen = new HashSet<>();
+  private final FetchFrontier frontier;
 
-  /**
-   * Blocks that were sent along with the commit and not reached yet; {@code ancestors} are the
-   * older commits found so far.
-   */
+  /** Blocks that were sent along with the commit and not reached yet. */
   private final Map<Cid, Bytes> bundledBlocks = new HashMap<>();
-
-  private final Set<Cid> ancestors = new HashSet<>();
-
-  /** Missing blocks that were not requested yet. A running sub-DAG transfer may deliver them. */
-  private final Set<Cid> missing = new LinkedHashSet<>();
-
-  /** The lowest block found in the commit's own chain. */
-  private @Nullable Block lowest;
 
   private Map<Cid, Bytes> fetched = new HashMap<>();
   private long bytes;
   private long totalBytes;
-  private int underWay;
-  private boolean isTooLong;
+  private long arrivals;
+  private int expectedBytes = EXPECTED_BYTES_MIN;
+
+  /** The number of {@link #arrivals} from which a sub-DAG may be requested. */
+  private long nextSubDagAt;
+
   private boolean isReleased;
-  private volatile boolean hasFetched;
+  private volatile boolean isOfCollection;
+
+  /** Whether this node has ended the running sub-DAG for lack of memory. */
+  private volatile boolean isInterrupted;
 
   /** The services shared by all fetches. */
   record Services(
@@ -109,6 +112,8 @@ final class DagFetch {
       Supplier<List<Cid>> known,
       Consumer<Map<Cid, Bytes>> store) {
     this.services = services;
+    this.budget = services.memoryBudget();
+    this.frontier = new FetchFrontier(budget::cidsPerFetch);
     this.session = session;
     this.from = from;
     this.pruned = pruned;
@@ -124,29 +129,25 @@ final class DagFetch {
    * returning document.
    */
   CompletableFuture<Map<Cid, Bytes>> start(List<Cid> tips, List<Bytes> bundled) {
+    budget.addFetches(1);
     onWorker(() -> {
-      if (areAncestorsMissing(tips, bundled) && services.subDags().isSupportedBy(from)) {
-        fetchSubDag();
-      } else {
-        fetchMore();
-      }
+      bundled.forEach(block -> bundledBlocks.put(BlockCodec.cid(block.unsafeArray()), block));
+      examine(transaction -> {
+        follow(transaction, tips.stream().map(tip -> new Link(tip, Kind.ANCESTOR)).toList());
+        followStored(transaction);
+      });
+      bundledBlocks.clear();
+      proceed(null, false);
     });
     return result;
   }
 
-  /** Returns whether older commits are missing, and not only parts of the commit itself. */
-  private boolean areAncestorsMissing(List<Cid> tips, List<Bytes> bundled) {
-    bundled.forEach(block -> bundledBlocks.put(BlockCodec.cid(block.unsafeArray()), block));
-    ancestors.addAll(tips);
-    examine(merger -> tips);
-    synchronized (this) {
-      bundledBlocks.clear();
-      ancestors.retainAll(missing);
-      return !ancestors.isEmpty();
-    }
+  private void onWorker(Runnable task) {
+    onWorker(task, () -> {});
   }
 
-  private void onWorker(Runnable task) {
+  /** Runs a task, and then {@code release}, also if the task fails or is rejected. */
+  private void onWorker(Runnable task, Runnable release) {
     try {
       services
           .workers()
@@ -155,22 +156,78 @@ final class DagFetch {
               task.run();
             } catch (RuntimeException | Error failure) {
               result.completeExceptionally(failure);
+            } finally {
+              release.run();
             }
           });
     } catch (RejectedExecutionException full) {
       result.completeExceptionally(
           new DefraException(ErrorCode.BUSY, "too many commits are being received", full));
+      release.run();
     }
   }
 
-  /** Requests the missing history, and its rest again after each connection that a relay ends. */
-  private void fetchSubDag() {
-    List<Cid> available = known.get();
-    SubDagRequest request;
+  /**
+   * Requests missing blocks as far as the memory allows, or takes the next step if none is running.
+   *
+   * @param ended the block whose request has ended
+   */
+  private void proceed(@Nullable Cid ended, boolean isDiscarded) {
+    List<Cid> next = new ArrayList<>();
+    int reserved;
+    boolean isIdle;
     synchronized (this) {
-      request = new SubDagRequest(List.copyOf(missing), available);
+      if (isReleased || result.isDone()) {
+        return;
+      }
+      if (ended != null) {
+        frontier.endRequest(ended, isDiscarded);
+      }
+      reserved = expectedBytes;
+      while (needsSingleBlock()
+          && frontier.countRequested() < UNDER_WAY_MAX
+          && budget.tryRequest(reserved, frontier.countRequested() == 0)) {
+        next.add(frontier.request());
+      }
+      isIdle = frontier.countRequested() == 0;
     }
-    long before = totalBytes();
+    if (!isIdle) {
+      next.forEach(cid -> fetch(cid, reserved));
+    } else if (frontier.lacksParents()) {
+      fetchSubDag();
+    } else if (frontier.hasStored()) {
+      examine(this::followStored);
+      allowSubDagAfter(0);
+      onWorker(() -> proceed(null, false));
+    } else {
+      result.complete(fetched);
+    }
+  }
+
+  /** The first sub-DAG brings the missing parts, too. Later ones would omit them again. */
+  private synchronized boolean needsSingleBlock() {
+    if (!frontier.lacksParents()) {
+      return frontier.lacksParts();
+    }
+    boolean mayAsk = arrivals >= nextSubDagAt && services.subDags().isSupportedBy(from);
+    return !mayAsk || (arrivals > 0 && frontier.lacksParts());
+  }
+
+  private synchronized void allowSubDagAfter(int blocks) {
+    nextSubDagAt = arrivals + blocks;
+  }
+
+  private synchronized long arrivals() {
+    return arrivals;
+  }
+
+  /**
+   * Requests the missing history. Its rest follows if a limit of either node or a relay ends it.
+   */
+  private void fetchSubDag() {
+    var request = new SubDagRequest(frontier.missing(SubDagRequest.CIDS_MAX), known.get());
+    long before = arrivals();
+    isInterrupted = false;
     services
         .subDags()
         .fetch(from, request, this::takeSubDag)
@@ -181,7 +238,12 @@ final class DagFetch {
                 ? services.subDags().awaitReconnected(from)
                 : CompletableFuture.completedFuture(false))
         .thenAccept(isResumable ->
-            onWorker(isResumable && totalBytes() > before ? this::fetchSubDag : this::fetchMore));
+            onWorker(() -> {
+              long gained = arrivals() - before;
+              boolean hasRest = isInterrupted || gained >= (isResumable ? 1 : SUB_DAG_PAUSE_BLOCKS);
+              allowSubDagAfter(hasRest ? 0 : SUB_DAG_PAUSE_BLOCKS);
+              proceed(null, false);
+            }));
   }
 
   /**
@@ -191,134 +253,145 @@ final class DagFetch {
     return session.suppliers().stream()
         .filter(peer -> !peer.equals(from))
         .findFirst()
-        .or(() -> Optional.of(from).filter(any -> hasFetched));
-  }
-
-  private synchronized long totalBytes() {
-    return totalBytes;
+        .or(() -> Optional.of(from).filter(any -> arrivals() > 0));
   }
 
   private CompletionStage<Boolean> takeSubDag(List<Bytes> blocks) {
-    var isTaken = new CompletableFuture<Boolean>();
-    onWorker(() -> {
-      int wanted = 0;
+    long weight = blocks.stream().mapToLong(FetchMemoryBudget::weight).sum();
+    if (!budget.tryArrive(weight)) {
+      isInterrupted = true;
+      return CompletableFuture.failedFuture(new CancellationException());
+    }
+    var taken = new CompletableFuture<Long>();
+    onWorker(() -> taken.complete(takeMissing(blocks)), () -> taken.cancel(false));
+    return taken
+        .whenComplete((wanted, failure) -> budget.endArrival(weight))
+        .thenApply(wanted -> {
+          isInterrupted = wanted > 0 && frontier.hasManyParts();
+          boolean hasReachedKnown =
+              wanted < blocks.size() && !frontier.lacksParents() && !frontier.lacksParts();
+          if (isInterrupted || hasReachedKnown || result.isDone()) {
+            throw new CancellationException(); // the rest need not be sent
+          }
+          return wanted > 0;
+        });
+  }
+
+  /** Processes those of some blocks that are missing, and returns their number. */
+  private long takeMissing(List<Bytes> blocks) {
+    long before = arrivals();
+    examine(transaction -> {
       for (Bytes block : blocks) {
         Cid cid = BlockCodec.cid(block.unsafeArray());
-        boolean isWanted;
-        synchronized (this) {
-          isWanted = missing.remove(cid);
+        if (frontier.removeMissing(cid)) {
+          arrived(transaction, cid, block);
         }
-        if (isWanted) {
-          wanted++;
-          arrived(cid, block);
-        }
-      }
-      if (wanted < blocks.size() && lacksNothing()) {
-        isTaken.cancel(false); // the sender has reached commits that this node has
-      } else {
-        isTaken.complete(wanted > 0);
       }
     });
-    var unused =
-        result.whenComplete((done, failure) -> {
-          if (failure == null) {
-            isTaken.complete(false);
-          } else {
-            isTaken.completeExceptionally(failure); // the rest need not be sent
-          }
-        });
-    return isTaken;
+    return arrivals() - before;
   }
 
-  private synchronized boolean lacksNothing() {
-    return missing.isEmpty();
-  }
-
-  /** Processes a new block. Called on a worker. */
-  private void arrived(Cid cid, Bytes block) {
-    hasFetched = true;
+  private void arrived(Transaction transaction, Cid cid, Bytes block) {
     synchronized (this) {
+      arrivals++;
       keep(cid, block);
     }
-    storeWhenFull();
     if (BlockCodec.isCommit(block.unsafeArray())) {
-      examine(merger -> below(merger, cid, merger.decode(cid, block)));
+      BlockMerger merger = transaction.merger();
+      follow(transaction, links(merger, cid, merger.decode(cid, block)));
     }
   }
 
-  private List<Cid> below(BlockMerger merger, Cid cid, Block block) {
-    note(block);
-    return length.follows(block) && pruned.follows(merger, cid, block) ? block.below() : List.of();
-  }
-
-  /** Tracks the lowest block. The first one is the commit itself and determines the chain. */
-  private synchronized void note(Block block) {
-    Delta delta = block.delta();
-    Delta last = lowest == null ? null : lowest.delta();
-    if (last == null
-        || (delta.getClass().equals(last.getClass()) && delta.priority() < last.priority())) {
-      lowest = block;
+  /** Reads the store, and then stores the received blocks if they need too much memory. */
+  private void examine(Consumer<Transaction> reader) {
+    try (Transaction transaction = services.database().begin(true)) {
+      reader.accept(transaction);
     }
+    storeWhenFull();
   }
 
-  /**
-   * Returns the commits at which a history continues that was too long to examine at once. They
-   * must be applied first, unless they are already. Empty if the history was not too long.
-   */
-  synchronized List<Cid> rest() {
-    return isTooLong && lowest != null ? lowest.heads() : List.of();
+  private List<Link> links(BlockMerger merger, Cid cid, Block block) {
+    if (!length.follows(block) || !pruned.follows(merger, cid, block)) {
+      return List.of();
+    }
+    if (block.delta() instanceof Delta.Collection) {
+      isOfCollection = true;
+    }
+    boolean isOwnChain =
+        isOfCollection
+            ? block.delta() instanceof Delta.Collection
+            : block.delta() instanceof Delta.Composite;
+    Kind parent = isOwnChain ? Kind.ANCESTOR : Kind.OTHER_PARENT;
+    Set<Cid> parents = Set.copyOf(block.heads());
+    return block.below().stream()
+        .map(below -> new Link(below, parents.contains(below) ? parent : Kind.PART))
+        .toList();
+  }
+
+  /** Examines what is below the commits that an earlier or concurrent fetch has stored. */
+  private void followStored(Transaction transaction) {
+    for (List<Link> links = frontier.takeStored();
+        links != null;
+        links = frontier.hasManyParts() ? null : frontier.takeStored()) {
+      follow(transaction, links);
+    }
   }
 
   /** Records which blocks are missing, and examines the links of the others. */
-  private void examine(Function<BlockMerger, List<Cid>> cids) {
-    try (Transaction transaction = services.database().begin(true)) {
-      BlockMerger merger = transaction.merger();
-      pruned.select(merger);
-      Deque<Cid> open = new ArrayDeque<>(cids.apply(merger));
-      while (!open.isEmpty()) {
-        Cid cid = open.remove();
-        if (merger.isApplied(cid) || isKnown(cid)) {
-          continue;
-        }
-        Bytes bundled = takeBundled(merger, cid);
-        Bytes available = bundled == null ? transaction.commits().raw(cid) : bundled;
-        if (available == null) {
-          synchronized (this) {
-            missing.add(cid);
-          }
-        } else {
-          open.addAll(linksToFollow(merger, cid, available, bundled != null));
-        }
+  private void follow(Transaction transaction, List<Link> links) {
+    BlockMerger merger = transaction.merger();
+    pruned.select(merger);
+    Deque<Link> open = new ArrayDeque<>(links);
+    while (!open.isEmpty()) {
+      Link link = open.remove();
+      Cid cid = link.cid();
+      if (isSkipped(link) || merger.isApplied(cid) || !frontier.isNew(link)) {
+        continue;
+      }
+      Bytes bundled = takeBundled(cid);
+      Bytes available = bundled == null ? transaction.commits().raw(cid) : bundled;
+      if (available == null) {
+        frontier.addMissing(link);
+      } else if (BlockCodec.isCommit(available.unsafeArray())) {
+        open.addAll(linksToFollow(merger, link, merger.decode(cid, available), bundled != null));
       }
     }
   }
 
+  /** A collection's chain could add a parent for each of its documents. It links to them itself. */
+  private synchronized boolean isSkipped(Link link) {
+    return isReleased
+        || fetched.containsKey(link.cid())
+        || (isOfCollection && link.kind() == Kind.OTHER_PARENT && frontier.hasManyParents());
+  }
+
   /**
-   * Returns the links to follow below an available block. A commit that waits for a key is
+   * Returns the links to follow at once below an available block. A commit that waits for a key is
    * complete, so its history is not examined again for each commit added to it. The parents of a
    * stored field block are skipped, because commits on the way link to them, too, unless these were
    * cut.
    */
-  private List<Cid> linksToFollow(BlockMerger merger, Cid cid, Bytes available, boolean isBundled) {
-    if (!BlockCodec.isCommit(available.unsafeArray())) {
-      return List.of();
-    }
-    Block block = merger.decode(cid, available);
+  private List<Link> linksToFollow(BlockMerger merger, Link link, Block block, boolean isBundled) {
     boolean isField = block.delta() instanceof Delta.Lww || block.delta() instanceof Delta.Counter;
     if (isField && !isBundled && !pruned.arePossible()) {
       Cid signature = block.signature();
-      return signature == null ? List.of() : List.of(signature);
+      return signature == null ? List.of() : List.of(new Link(signature, Kind.PART));
     }
-    return merger.awaitedKeys(cid, block).isEmpty() ? below(merger, cid, block) : List.of();
+    if (!merger.awaitedKeys(link.cid(), block).isEmpty()) {
+      return List.of();
+    }
+    List<Link> links = links(merger, link.cid(), block);
+    if (isBundled || link.kind() == Kind.PART) {
+      return links;
+    }
+    frontier.addStored(new Head(link.cid(), block.delta().priority()), links);
+    return List.of();
   }
 
-  private synchronized @Nullable Bytes takeBundled(BlockMerger merger, Cid cid) {
+  private synchronized @Nullable Bytes takeBundled(Cid cid) {
     Bytes block = bundledBlocks.remove(cid);
     if (block != null) {
       keep(cid, block);
-      if (BlockCodec.isCommit(block.unsafeArray())) {
-        ancestors.addAll(merger.decode(cid, block).heads());
-      }
     }
     return block;
   }
@@ -332,50 +405,18 @@ final class DagFetch {
             ErrorCode.TOO_LARGE, "the history is too large", "MaxBytes", TOTAL_BYTES_MAX);
       }
       fetched.put(cid, block);
-      bytes += block.length();
-      services.memoryBudget().addBytes(block.length());
+      bytes += FetchMemoryBudget.weight(block);
+      budget.hold(FetchMemoryBudget.weight(block));
     }
   }
 
-  private synchronized boolean isKnown(Cid cid) {
-    if (isReleased || seen.contains(cid)) {
-      return true;
-    }
-    if (!services.memoryBudget().addCid(seen.size())) {
-      isTooLong = true;
-      throw FetchMemoryBudget.tooManyBlocks();
-    }
-    seen.add(cid);
-    return false;
-  }
-
-  /** Releases the memory after the fetched blocks were processed. */
+  /** Releases the memory after the fetched blocks were processed. Call it once. */
   synchronized void release() {
     isReleased = true;
-    services.memoryBudget().release(bytes, seen.size());
+    budget.addFetches(-1);
+    budget.hold(-bytes);
     bytes = 0;
-    seen.clear();
-    missing.clear();
     fetched = new HashMap<>();
-  }
-
-  /** Requests missing blocks, with a limited number at a time. Ends the fetch when none is left. */
-  private void fetchMore() {
-    List<Cid> next = new ArrayList<>();
-    boolean isDone;
-    synchronized (this) {
-      var waiting = missing.iterator();
-      while (underWay < UNDER_WAY_MAX && waiting.hasNext()) {
-        next.add(waiting.next());
-        waiting.remove();
-        underWay++;
-      }
-      isDone = underWay == 0;
-    }
-    if (isDone) {
-      result.complete(fetched);
-    }
-    next.forEach(this::fetch);
   }
 
   /** Fetches a block from the sender in parts if possible, and otherwise from any peer. */
@@ -398,33 +439,49 @@ final class DagFetch {
         });
   }
 
-  private void fetch(Cid cid) {
-    request(cid)
-        .whenComplete((block, failure) ->
-            onWorker(() -> {
-              if (block == null) {
-                pruned.addUnavailable(cid);
-              } else {
-                arrived(cid, block);
-              }
-              synchronized (this) {
-                underWay--;
-              }
-              fetchMore();
-            }));
+  private void fetch(Cid cid, int reservedBytes) {
+    request(cid).whenComplete((block, failure) -> received(cid, block, reservedBytes));
+  }
+
+  /** Hands the result of a request to a worker. {@code block} is {@code null} after a failure. */
+  private void received(Cid cid, @Nullable Bytes block, int reservedBytes) {
+    long weight = block == null ? 0 : FetchMemoryBudget.weight(block);
+    synchronized (this) {
+      expectedBytes = Math.max(expectedBytes, block == null ? 0 : block.length());
+    }
+    boolean isDiscarded = block != null && !budget.tryArrive(weight);
+    Bytes kept = isDiscarded ? null : block;
+    onWorker(
+        () -> {
+          if (kept != null) {
+            examine(transaction -> arrived(transaction, cid, kept));
+          } else if (!isDiscarded) {
+            pruned.addUnavailable(cid);
+          }
+          proceed(cid, isDiscarded);
+        },
+        () -> {
+          budget.endArrival(isDiscarded ? 0 : weight);
+          budget.endRequest(reservedBytes);
+        });
   }
 
   private void storeWhenFull() {
     Map<Cid, Bytes> excess;
+    long excessBytes;
     synchronized (this) {
-      if (bytes < BYTES_MAX && !services.memoryBudget().isFull(bytes)) {
+      if (!budget.isFull(bytes)) {
         return;
       }
       excess = fetched;
+      excessBytes = bytes;
       fetched = new HashMap<>();
-      services.memoryBudget().release(bytes, 0);
       bytes = 0;
     }
-    store.accept(excess);
+    try {
+      store.accept(excess);
+    } finally {
+      budget.hold(-excessBytes);
+    }
   }
 }

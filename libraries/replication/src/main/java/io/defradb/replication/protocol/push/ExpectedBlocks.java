@@ -21,16 +21,17 @@ import java.util.concurrent.CompletionStage;
 final class ExpectedBlocks {
   private static final Duration BLOCK_LIMIT = Duration.ofSeconds(10);
   private static final int UNDER_WAY_MAX = 256;
-  private static final long BYTES_MAX = 16L << 20;
 
   private final BlockSession session;
+  private final FetchMemoryBudget budget;
   private final Queue<Cid> waiting;
   private final List<Bytes> blocks = new ArrayList<>();
   private final CompletableFuture<List<Bytes>> answer = new CompletableFuture<>();
   private long bytes;
   private int underWay;
 
-  ExpectedBlocks(BlockSession session, Collection<Cid> cids) {
+  ExpectedBlocks(BlockSession session, FetchMemoryBudget budget, Collection<Cid> cids) {
+    this.budget = budget;
     this.session = session;
     this.waiting = new ArrayDeque<>(cids);
   }
@@ -45,14 +46,14 @@ final class ExpectedBlocks {
     List<Cid> next = new ArrayList<>();
     boolean isDone;
     synchronized (this) {
-      while (underWay < UNDER_WAY_MAX && bytes < BYTES_MAX && !waiting.isEmpty()) {
+      while (underWay < UNDER_WAY_MAX && !waiting.isEmpty()) {
         next.add(waiting.remove());
         underWay++;
       }
       isDone = underWay == 0;
     }
-    if (isDone) {
-      answer.complete(blocks);
+    if (isDone && answer.complete(blocks)) {
+      budget.hold(-bytes);
     }
     for (Cid cid : next) {
       session.fetch(cid, BLOCK_LIMIT).whenComplete((block, failure) -> arrived(block));
@@ -62,9 +63,12 @@ final class ExpectedBlocks {
   private void arrived(Bytes block) {
     synchronized (this) {
       underWay--;
-      if (block != null) {
+      if (budget.isFull(bytes)) {
+        waiting.clear();
+      } else if (block != null) {
         blocks.add(block);
-        bytes += block.length();
+        bytes += FetchMemoryBudget.weight(block);
+        budget.hold(FetchMemoryBudget.weight(block));
       }
     }
     fetchMore();

@@ -39,8 +39,6 @@ import org.slf4j.Logger;
  *
  * <pre>
  * QUEUED → CHECKING → FETCHING → MERGING → DONE
- *              ↑          ↓
- *           AWAITING_ANCESTORS
  * </pre>
  *
  * <p>A commit that is already applied goes from CHECKING to DONE, and every state can end in
@@ -73,8 +71,7 @@ final class IncomingCommit {
     CHECKING,
     /** Missing ancestors and other linked blocks are fetched from the peer. */
     FETCHING,
-    /** The history is too long to examine at once, so an older part is received first. */
-    AWAITING_ANCESTORS,
+
     /** A keeper is asked about history that this node has removed. CHECKING or MERGING follows. */
     ASKING_KEEPER,
     /**
@@ -109,7 +106,7 @@ final class IncomingCommit {
   private final List<Bytes> bundled;
   private final CompletableFuture<List<Problem>> result = new CompletableFuture<>();
   private State state = State.QUEUED;
-  private boolean isReturning;
+
   private boolean isNewUnderPolicy;
   private int returns;
   private int summaries;
@@ -178,7 +175,7 @@ final class IncomingCommit {
     }
     CollectionVersion version = Objects.requireNonNull(collection);
     if (forgotten == null || docId == null || !forgotten.needsReturn(commit.cid())) {
-      isReturning = forgotten != null && forgotten.isReturning();
+
       HistoryCut cut = forgotten == null ? null : forgotten.cut();
       wasCut = cut != null;
       boolean hasKeeper = cut == null || !cut.frontier().isEmpty();
@@ -368,36 +365,9 @@ final class IncomingCommit {
     succeed(found);
   }
 
-  /** Receives one of the commits at which the fetch stopped, and then checks this commit again. */
-  private void receiveAncestors(List<Cid> rest) {
-    state = State.AWAITING_ANCESTORS;
-    closeTransfer();
-    Cid part =
-        rest.stream()
-            .filter(cid -> !isApplied(cid))
-            .findFirst()
-            .orElseThrow(FetchMemoryBudget::tooManyBlocks);
-    if (isReturning) {
-      services.history.notePart(
-          Objects.requireNonNull(collection), Objects.requireNonNull(commit.docId()), part);
-    }
-    CompletionStage<Boolean> applied =
-        registry
-            .receive(commit.below(part), from, List.of())
-            .thenApplyAsync(problems -> isApplied(part), services.fetching.workers());
-    await(State.AWAITING_ANCESTORS, applied, this::onAncestorsReceived);
-  }
-
-  private void onAncestorsReceived(boolean areApplied) {
-    if (!areApplied) { // they wait for a key
-      throw FetchMemoryBudget.tooManyBlocks();
-    }
-    check();
-  }
-
   private void onFailure(Throwable failure) {
     switch (state) {
-      case QUEUED, AWAITING_ANCESTORS -> fail(failure); // an ancestor logs its own failure
+      case QUEUED -> fail(failure);
       case CHECKING, ASKING_KEEPER, SUMMARIZING -> failAndLog(failure);
       case FETCHING, MERGING -> onTransferFailure(failure);
       case DONE, FAILED -> {} // the peer has its result
@@ -405,11 +375,7 @@ final class IncomingCommit {
   }
 
   private void onTransferFailure(Throwable failure) {
-    List<Cid> rest = Objects.requireNonNull(transfer).fetch.rest();
-    if (!rest.isEmpty()) {
-      step(() -> receiveAncestors(rest));
-      return;
-    }
+
     if (state == State.MERGING
         && !wasCut
         && Causes.hasCode(failure, ErrorCode.UNAVAILABLE)
@@ -447,7 +413,7 @@ final class IncomingCommit {
   private void finish(State last) {
     state = last;
     closeTransfer();
-    registry.remove(commit.cid(), from);
+    registry.remove(commit.cid(), from, bundled);
   }
 
   private void closeTransfer() {
@@ -482,10 +448,6 @@ final class IncomingCommit {
     DocId docId = commit.docId();
     return docId != null
         && services.fetching.database().read(transaction -> transaction.commits().isCut(docId));
-  }
-
-  private boolean isApplied(Cid cid) {
-    return services.fetching.database().read(transaction -> transaction.merger().isApplied(cid));
   }
 
   /** Returns this node's heads of the document or collection that the commit belongs to. */

@@ -15,8 +15,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Tracks the commits that are being received, and limits their number per peer and in total.
- * Thread-safe and non-blocking.
+ * Tracks the commits that are being received, and limits their number and size per peer and in
+ * total. Thread-safe and non-blocking.
  */
 final class IncomingCommits {
   /** Commits processed concurrently. */
@@ -25,7 +25,12 @@ final class IncomingCommits {
   /** Guaranteed share of one peer; a replicator pushes fewer concurrently. */
   private static final int FAIR_OPEN = 64;
 
+  /** Guaranteed share of one peer for the blocks that arrive with its commits. */
+  private static final int FAIR_BYTES = 64 << 10;
+
   private final IncomingCommit.Services services;
+  private final int bytesMax;
+  private final FairShareLimiter<PeerId> memory;
   private final Map<Key, IncomingCommit> open = new HashMap<>();
   private final FairShareLimiter<PeerId> limiter = new FairShareLimiter<>(OPEN_MAX, FAIR_OPEN);
   private final LongAdder overloadRejections = new LongAdder();
@@ -40,6 +45,8 @@ final class IncomingCommits {
 
   IncomingCommits(IncomingCommit.Services services) {
     this.services = services;
+    this.bytesMax = 4 * services.merges().memory().bufferBytes();
+    this.memory = new FairShareLimiter<>(bytesMax, FAIR_BYTES);
   }
 
   /**
@@ -59,6 +66,10 @@ final class IncomingCommits {
       if (!limiter.tryAcquire(from)) {
         return CompletableFuture.failedFuture(rejectAsOverload());
       }
+      if (!memory.tryAcquire(from, bytes(bundled))) {
+        limiter.release(from);
+        return CompletableFuture.failedFuture(rejectAsOverload());
+      }
       incoming = new IncomingCommit(this, services, commit, from, bundled);
       open.put(key, incoming);
     }
@@ -67,11 +78,17 @@ final class IncomingCommits {
   }
 
   /** Frees the slot of a commit that has reached its final state. */
-  void remove(Cid cid, PeerId from) {
+  void remove(Cid cid, PeerId from, List<Bytes> bundled) {
     synchronized (open) {
       open.remove(new Key(cid, from));
       limiter.release(from);
+      memory.release(from, bytes(bundled));
     }
+  }
+
+  /** A message that exceeds the limit is received alone. */
+  private int bytes(List<Bytes> bundled) {
+    return (int) Math.min(bytesMax, bundled.stream().mapToLong(Bytes::length).sum());
   }
 
   /** Counts a commit for which this node is too busy, and returns the error for the peer. */

@@ -38,8 +38,6 @@ import org.jspecify.annotations.Nullable;
  * non-blocking.
  */
 public final class PushLogReceiver {
-  /** The usual limit of the blocks examined at a time; each CID takes about 130 bytes. */
-  public static final int CIDS_MAX = 1_000_000;
 
   private final MergeQueue merges;
   private final BlockExchange exchange;
@@ -56,7 +54,6 @@ public final class PushLogReceiver {
    * @param keys obtains the keys of encrypted commits
    * @param proof identifies peers that send unsigned commits
    * @param rules the rules of this node, whose ID is {@code self}
-   * @param cidsMax limits the blocks examined at a time, for all commits together
    */
   public PushLogReceiver(
       Database database,
@@ -69,8 +66,7 @@ public final class PushLogReceiver {
       Scheduler scheduler,
       Warnings warnings,
       PeerId self,
-      Supplier<PeerRules> rules,
-      int cidsMax) {
+      Supplier<PeerRules> rules) {
     this.merges = merges;
     this.exchange = exchange;
     this.problems = new ReceivedProblems(database, warnings, self, rules);
@@ -79,7 +75,7 @@ public final class PushLogReceiver {
     var encrypted = new EncryptedCommits(merges, peerMerges, roundRobin, keys, scheduler);
     this.fetching =
         new DagFetch.Services(
-            database, subDags, scheduler.workers(), new FetchMemoryBudget(cidsMax));
+            database, subDags, scheduler.workers(), new FetchMemoryBudget(merges.memory()));
     var services =
         new IncomingCommit.Services(
             fetching, exchange, merges, peerMerges, encrypted, problems, history);
@@ -189,7 +185,7 @@ public final class PushLogReceiver {
     Set<Cid> expected = new LinkedHashSet<>(List.of(reportedCommit.cid()));
     expected.addAll(below);
     BlockSession session = exchange.session(List.of(from));
-    return new ExpectedBlocks(session, expected)
+    return new ExpectedBlocks(session, fetching.memoryBudget(), expected)
         .fetch()
         .whenComplete((blocks, never) -> session.close())
         .thenCompose(blocks -> incoming.receive(reportedCommit, from, blocks))

@@ -22,9 +22,6 @@ public interface RemovedHistory {
    */
   CompletionStage<Void> prepare(CollectionVersion collection, DocId docId, Cid commit, PeerId from);
 
-  /** Records that an ancestor of a returning document's heads is merged first. */
-  void notePart(CollectionVersion collection, DocId docId, Cid commit);
-
   /** A keeper's findings about the blocks of a fetch. */
   enum Verdict {
     /** The fetched blocks can be merged. */

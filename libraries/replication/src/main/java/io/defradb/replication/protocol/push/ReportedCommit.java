@@ -39,10 +39,6 @@ record ReportedCommit(
     return new ReportedCommit(collectionId, docId, cid, supplier, assumedAuthor);
   }
 
-  ReportedCommit below(Cid part) {
-    return new ReportedCommit(collectionId, docId, part, owner, assumedAuthor);
-  }
-
   MergeRequest merge(Map<Cid, Bytes> fetched) {
     return new MergeRequest(collectionId, docId, cid, owner.toString(), fetched, assumedAuthor);
   }

@@ -20,7 +20,7 @@ import java.util.List;
 public record SubDagRequest(List<Cid> roots, List<Cid> known) {
   static final int BYTES_MAX = 64 << 10;
   private static final int VERSION = 1;
-  private static final int CIDS_MAX = 512;
+  public static final int CIDS_MAX = 512;
 
   /**
    * Truncates both lists to their maximum length. A missing known commit only causes blocks to be

@@ -22,7 +22,7 @@ import java.util.Set;
  * a missing part of a history. It goes level by level from the roots down to the commits that the
  * requesting node knows, and returns each block after one that links to it. The chains of fields
  * are not followed, because a commit on the way links to each of their blocks. Blocks beyond the
- * memory limit are omitted; the requesting node fetches them individually. Guarded by itself.
+ * memory limit are omitted; the requesting node asks for them again. Guarded by itself.
  */
 final class SubDagWalk {
   private final PeerId requester;

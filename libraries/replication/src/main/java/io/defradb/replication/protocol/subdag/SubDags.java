@@ -2,6 +2,7 @@ package io.defradb.replication.protocol.subdag;
 
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.heap.PeerMemory;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.libp2p.host.FairShareLimiter;
@@ -53,11 +54,8 @@ public final class SubDags {
           SubDagRequest::decode,
           Check.BLOCKS);
 
-  /**
-   * Maximum number of CIDs stored by all responses, about 140 bytes each, and the guaranteed number
-   * per peer.
-   */
-  private static final int CIDS_MAX = 500_000;
+  /** Maximum number of CIDs stored by all responses, and the guaranteed number per peer. */
+  private static final int CIDS_MAX = PeerMemory.ofProcess().trackedBlocks();
 
   private static final int FAIR_CIDS = 1_000;
 

@@ -14,6 +14,7 @@ import io.defradb.db.write.WriteRandom;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.heap.PeerMemory;
 import io.defradb.libp2p.host.MessageReader;
 import io.defradb.libp2p.host.Stream;
 import io.defradb.libp2p.peer.PeerId;
@@ -64,7 +65,7 @@ class PushLogReceiverTest {
   void givenAHistoryOfMoreBlocksThanAreLookedAtAtATime_whenItsHeadIsFetched_thenAllOfItIsApplied() {
     var a = node("a", SDL);
     var replica = new Replica(SDL, WriteRandom.of(new Random(2)), null);
-    var b = new MemoryNode(hosts, "b", replica, host -> KeySource.NONE, 2_000);
+    var b = new MemoryNode(hosts, "b", replica, host -> KeySource.NONE, new PeerMemory(3 << 20, 2));
     a.connect(b);
     DocId docId = a.replica().create("User", "{\"n\":1}", EncryptionChoice.NONE);
     for (int i = 0; i < 2_500; i++) {
