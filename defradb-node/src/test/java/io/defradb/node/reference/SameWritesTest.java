@@ -46,7 +46,7 @@ class SameWritesTest {
                 "/graphql",
                 "{\"query\":\"" + create + "\",\"variables\":" + variables + "}"))
         .isEqualTo(
-            "{\"data\":{\"create_U\":[{\"_docID\":\"bae-a748adfc-ffdb-518d-b615-a3eb5b99c2fe\","
+            "{\"data\":{\"create_U\":[{\"_docID\":\"bae-21fe85cc-b336-5554-a563-2cfcacca9277\"," // The Go node's DocID has only the length of g.
                 + "\"g\":[-0,-0],\"h\":-0,\"j\":-0}]}}");
     assertThat(graphql(node, "mutation {create_U(input: {j: {a: -0, b: -0.0}}) {j}}"))
         .contains("{\"a\":0,\"b\":-0}");
