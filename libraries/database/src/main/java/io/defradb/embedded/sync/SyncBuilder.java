@@ -85,13 +85,13 @@ public final class SyncBuilder {
   }
 
   /**
-   * Finds peers in the local network by multicast DNS, and syncs with those that {@link #admit}
-   * names. Unless {@link #listen} names an address, the database listens on a free port of all
-   * interfaces.
+   * Finds peers in the local network by multicast DNS, and syncs with all of them, like {@link
+   * #admitAll}. Use it only in a network that you trust. Unless {@link #listen} names an address,
+   * the database listens on a free port of all interfaces.
    */
   public SyncBuilder withLocalPeers() {
     hasDiscovery = true;
-    return this;
+    return admitAll();
   }
 
   /**
