@@ -1,8 +1,8 @@
 package io.defradb.cli;
 
-import io.defradb.cli.command.CommandException;
 import io.defradb.cli.command.Call;
 import io.defradb.cli.command.Command;
+import io.defradb.cli.command.CommandException;
 import io.defradb.cli.command.Flag;
 import java.util.Locale;
 

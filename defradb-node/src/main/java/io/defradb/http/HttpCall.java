@@ -1,6 +1,5 @@
 package io.defradb.http;
 
-import io.defradb.json.MemberCheck;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.acp.NodeAccess;
 import io.defradb.acp.Principal;
@@ -9,6 +8,7 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.json.JsonMembers;
 import io.defradb.json.JsonShape;
+import io.defradb.json.MemberCheck;
 import io.defradb.v019.json.JsonBody;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -1,10 +1,9 @@
 package io.defradb.node;
 
-import java.util.Set;
 import io.defradb.acp.NodeAccess;
 import io.defradb.db.Database;
-import io.defradb.db.log.Origin;
 import io.defradb.db.Transaction;
+import io.defradb.db.log.Origin;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.error.FileReason;
@@ -22,6 +21,7 @@ import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

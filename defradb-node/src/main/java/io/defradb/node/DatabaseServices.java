@@ -1,7 +1,7 @@
 package io.defradb.node;
 
-import io.defradb.acp.PublicDocuments;
 import io.defradb.acp.NodeAccess;
+import io.defradb.acp.PublicDocuments;
 import io.defradb.crypto.PrivateKey;
 import io.defradb.db.Database;
 import io.defradb.db.ExternalAccess;

@@ -1,11 +1,11 @@
 package io.defradb.node;
 
-import io.defradb.http.login.LoginSettings;
 import io.defradb.acp.NodeAccess;
 import io.defradb.api.PublicApi;
 import io.defradb.crypto.KeyType;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.http.login.LoginSettings;
 import io.defradb.identity.Identity;
 import java.nio.file.Path;
 import java.time.Duration;

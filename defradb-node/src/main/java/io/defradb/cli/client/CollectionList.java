@@ -2,7 +2,6 @@ package io.defradb.cli.client;
 
 import static io.defradb.cli.cell.JsonInput.get;
 
-import java.util.ArrayList;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.cli.cell.JsonInput;
 import io.defradb.cli.command.Call;
@@ -13,6 +12,7 @@ import io.defradb.cli.load.FieldNames;
 import io.defradb.cli.load.Target;
 import io.defradb.document.JsonText;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.defradb.cli.client;
 
-import io.defradb.cli.cell.JsonInput;
 import io.defradb.cli.cell.ExtendedJsonWriter;
 import io.defradb.cli.cell.Field;
+import io.defradb.cli.cell.JsonInput;
 import io.defradb.cli.cell.MongoTypes;
 import io.defradb.cli.command.Arguments;
 import io.defradb.cli.command.Call;
@@ -27,7 +27,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-
 import org.jspecify.annotations.Nullable;
 
 /**

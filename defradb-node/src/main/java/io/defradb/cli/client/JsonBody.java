@@ -1,7 +1,5 @@
 package io.defradb.cli.client;
 
-import java.util.Map;
-import java.util.Optional;
 import io.defradb.cli.cell.JsonInput;
 import io.defradb.cli.command.CommandException;
 import io.defradb.error.ErrorCode;
@@ -13,6 +11,8 @@ import io.defradb.v019.json.GoJsonWording;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
 import java.util.StringJoiner;
 
 /**

@@ -1,11 +1,11 @@
 package io.defradb.cli.client;
 
-import java.util.LinkedHashMap;
 import io.defradb.client.NodeAnswer;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 

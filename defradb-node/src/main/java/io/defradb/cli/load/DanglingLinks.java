@@ -1,11 +1,11 @@
 package io.defradb.cli.load;
 
-import java.util.Optional;
-import java.util.ArrayList;
-import java.util.List;
 import io.defradb.cli.rows.RowSource;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**

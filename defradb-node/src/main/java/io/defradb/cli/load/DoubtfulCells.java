@@ -1,10 +1,10 @@
 package io.defradb.cli.load;
 
-import io.defradb.document.FieldKind;
-import io.defradb.cli.command.CommandException;
 import io.defradb.cli.cell.Cell;
 import io.defradb.cli.cell.Field;
+import io.defradb.cli.command.CommandException;
 import io.defradb.cli.rows.Notes;
+import io.defradb.document.FieldKind;
 import io.defradb.document.NumberLiteral;
 import io.defradb.text.BooleanText;
 import io.defradb.text.DateStyle;

@@ -1,6 +1,5 @@
 package io.defradb.cli.rows;
 
-import java.util.stream.IntStream;
 import io.defradb.cli.cell.FormulaGuard;
 import io.defradb.cli.command.CommandException;
 import io.defradb.text.DateText;
@@ -13,6 +12,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * Where the table of a CSV file begins, and what separates its cells. The beginning of the file

@@ -1,15 +1,14 @@
 package io.defradb.cli.start;
 
-import io.defradb.logging.Loggers;
-import io.defradb.file.PrivateFiles;
-import org.jspecify.annotations.Nullable;
 import io.defradb.cli.command.CommandException;
 import io.defradb.cli.config.Settings;
 import io.defradb.cli.config.StoreMarker;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.error.FileReason;
+import io.defradb.file.PrivateFiles;
 import io.defradb.identity.FileKeyring;
+import io.defradb.logging.Loggers;
 import io.defradb.node.NodeConfig;
 import io.defradb.node.StartChecks;
 import io.defradb.storage.rocksdb.StoreFolder;
@@ -18,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**

@@ -1,7 +1,5 @@
 package io.defradb.http.dispatch;
 
-import java.util.Objects;
-import io.defradb.http.RequestCheck;
 import io.defradb.acp.NodeAccess.Permission;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -14,6 +12,7 @@ import io.defradb.http.ErrorResponses;
 import io.defradb.http.HttpApi;
 import io.defradb.http.HttpCall;
 import io.defradb.http.Operation;
+import io.defradb.http.RequestCheck;
 import io.defradb.http.RequestSummary;
 import io.defradb.http.Response;
 import io.defradb.http.StreamSource;
@@ -23,6 +22,7 @@ import io.defradb.http.request.ReceivedRequest;
 import io.defradb.http.scheduling.Workers;
 import java.nio.file.InvalidPathException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;

@@ -1,6 +1,5 @@
 package io.defradb.http.login;
 
-import io.defradb.http.LocalAdministration;
 import io.defradb.db.local.Codec;
 import io.defradb.db.local.LocalState;
 import io.defradb.db.local.LocalTable;
@@ -10,6 +9,7 @@ import io.defradb.db.log.ByteSource;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.fleet.description.Role;
+import io.defradb.http.LocalAdministration;
 import io.defradb.multiformats.Bytes;
 import java.time.InstantSource;
 import java.util.Comparator;

@@ -1,17 +1,17 @@
 package io.defradb.http.login;
 
-import io.defradb.error.ErrorCode;
-import io.defradb.error.DefraException;
-import io.defradb.http.LocalAdministration;
 import io.defradb.acp.CollectionRights;
 import io.defradb.acp.NodeAccess;
 import io.defradb.acp.NodeAccess.Permission;
 import io.defradb.acp.Principal;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.fleet.description.Role;
 import io.defradb.http.Authenticator;
 import io.defradb.http.Credentials;
+import io.defradb.http.LocalAdministration;
 import io.defradb.http.LoginCheck;
 import io.defradb.http.LoginException;
 import io.defradb.identity.BearerTokens;

@@ -1,6 +1,5 @@
 package io.defradb.document;
 
-import org.jspecify.annotations.Nullable;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.ipld.CborWriter;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Derives a document's ID (DocID) from its initial content, and parses and validates the text of

@@ -1,9 +1,9 @@
 package io.defradb.text;
 
-import java.util.Locale;
-import java.util.List;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /**

@@ -1,7 +1,5 @@
 package io.defradb.db;
 
-import io.defradb.document.Value;
-import java.util.Map;
 import io.defradb.acp.DocumentAccess;
 import io.defradb.acp.LostReaders;
 import io.defradb.acp.NodeAccess;
@@ -12,9 +10,11 @@ import io.defradb.db.local.LocalState;
 import io.defradb.db.log.LogReader;
 import io.defradb.db.retention.marker.Markers;
 import io.defradb.document.DocId;
+import io.defradb.document.Value;
 import io.defradb.lens.Lenses;
 import io.defradb.schema.CollectionVersion;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

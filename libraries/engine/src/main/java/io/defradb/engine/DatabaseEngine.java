@@ -1,6 +1,5 @@
 package io.defradb.engine;
 
-import io.defradb.db.verify.IndexUpgrade;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.ExternalAccess;
 import io.defradb.db.Transaction;
@@ -14,6 +13,7 @@ import io.defradb.db.retention.Retention;
 import io.defradb.db.retention.reclaim.Reclaimer;
 import io.defradb.db.txn.DatabaseOptions;
 import io.defradb.db.txn.StoreDatabase;
+import io.defradb.db.verify.IndexUpgrade;
 import io.defradb.event.EventBus;
 import io.defradb.lens.LensEngine;
 import io.defradb.lens.LensLimits;

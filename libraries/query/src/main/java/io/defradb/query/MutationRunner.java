@@ -1,8 +1,5 @@
 package io.defradb.query;
 
-import io.defradb.schema.CollectionField;
-import io.defradb.request.Filter;
-import java.util.Set;
 import io.defradb.acp.Principal;
 import io.defradb.db.DocIdList;
 import io.defradb.db.DocumentWriter;
@@ -19,13 +16,16 @@ import io.defradb.query.operator.QueryLimits;
 import io.defradb.query.plan.PlanNode;
 import io.defradb.query.plan.RootPlan;
 import io.defradb.query.plan.SelectPlan;
+import io.defradb.request.Filter;
 import io.defradb.request.Mutation;
 import io.defradb.request.Selection;
+import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**

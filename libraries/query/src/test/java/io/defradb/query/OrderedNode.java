@@ -1,10 +1,10 @@
 package io.defradb.query;
 
-import io.defradb.acp.PublicDocuments;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.acp.LocalAccessControl;
 import io.defradb.acp.Principal;
+import io.defradb.acp.PublicDocuments;
 import io.defradb.db.CountingSnapshot;
 import io.defradb.db.Transaction;
 import io.defradb.db.ValueRange;

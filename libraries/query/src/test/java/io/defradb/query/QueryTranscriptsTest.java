@@ -1,6 +1,5 @@
 package io.defradb.query;
 
-import io.defradb.graphql.CorrectedRecordings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -9,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.defradb.graphql.CorrectedRecordings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

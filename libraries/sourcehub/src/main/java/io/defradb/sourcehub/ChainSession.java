@@ -1,8 +1,8 @@
 package io.defradb.sourcehub;
 
-import io.defradb.acp.PublicDocuments;
 import io.defradb.acp.AccessRequests;
 import io.defradb.acp.Principal;
+import io.defradb.acp.PublicDocuments;
 import io.defradb.acp.policy.ResourceInterface;
 import io.defradb.db.ExternalAccess;
 import io.defradb.db.Transaction;

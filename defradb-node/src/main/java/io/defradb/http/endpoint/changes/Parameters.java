@@ -1,10 +1,10 @@
 package io.defradb.http.endpoint.changes;
 
 import io.defradb.db.Catalog;
-import java.util.Collection;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.http.HttpCall;
+import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;

@@ -1,13 +1,12 @@
 package io.defradb.http.endpoint.changes;
 
-import io.defradb.document.DocIds;
-import java.util.stream.Collectors;
 import io.defradb.db.feed.Feed;
 import io.defradb.db.feed.FeedGoneException;
 import io.defradb.db.feed.FeedQuery;
 import io.defradb.db.feed.FeedReader;
 import io.defradb.db.feed.Shard;
 import io.defradb.db.log.LogEntry;
+import io.defradb.document.DocIds;
 import io.defradb.graphql.GraphqlParser;
 import io.defradb.http.Endpoint;
 import io.defradb.http.HttpCall;
@@ -20,6 +19,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.format.DateTimeParseException;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,12 +1,12 @@
 package io.defradb.http.endpoint.erasure;
 
-import io.defradb.json.MemberCheck;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.db.erasure.ErasureOrder;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.json.JsonShape;
+import io.defradb.json.MemberCheck;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package io.defradb.http.endpoint.graphql;
 
-import io.defradb.json.MemberCheck;
 import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -12,6 +11,7 @@ import io.defradb.http.Operation;
 import io.defradb.http.Response;
 import io.defradb.json.JsonMembers;
 import io.defradb.json.JsonShape;
+import io.defradb.json.MemberCheck;
 import io.defradb.v019.json.JsonBody;
 import java.util.HexFormat;
 

@@ -1,6 +1,5 @@
 package io.defradb.http.endpoint.graphql;
 
-import io.defradb.json.JsonShape;
 import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
 import io.defradb.http.Endpoint;
@@ -8,6 +7,7 @@ import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
+import io.defradb.json.JsonShape;
 import io.defradb.json.JsonType;
 import java.util.List;
 import java.util.Map;

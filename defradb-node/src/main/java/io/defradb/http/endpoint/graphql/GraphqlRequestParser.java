@@ -1,10 +1,9 @@
 package io.defradb.http.endpoint.graphql;
 
-import io.defradb.error.ErrorCode;
-import java.util.Objects;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.graphql.execution.GraphqlRequest;
 import io.defradb.http.HttpCall;
 import io.defradb.json.JsonMembers;
@@ -13,6 +12,7 @@ import io.defradb.json.JsonType.Simple;
 import io.defradb.json.PlainJson;
 import io.defradb.v019.json.JsonBody;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,5 @@
 package io.defradb.http.endpoint.lens;
 
-import java.util.Objects;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.db.Transaction;
 import io.defradb.document.JsonWriter;
@@ -20,6 +19,7 @@ import io.defradb.schema.CollectionVersion;
 import io.defradb.v019.json.JsonBody;
 import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**

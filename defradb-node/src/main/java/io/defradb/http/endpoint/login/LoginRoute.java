@@ -1,6 +1,5 @@
 package io.defradb.http.endpoint.login;
 
-import io.defradb.http.LocalAdministration;
 import io.defradb.acp.NodeAccess;
 import io.defradb.acp.NodeAccess.Permission;
 import io.defradb.db.Transaction;
@@ -9,6 +8,7 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.http.Endpoint;
 import io.defradb.http.HttpCall;
+import io.defradb.http.LocalAdministration;
 import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;

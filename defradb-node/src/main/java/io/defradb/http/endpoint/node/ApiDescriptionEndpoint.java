@@ -1,10 +1,10 @@
 package io.defradb.http.endpoint.node;
 
-import io.defradb.http.Method;
 import io.defradb.acp.NodeAccess.Permission;
 import io.defradb.document.JsonWriter;
 import io.defradb.http.Endpoint;
 import io.defradb.http.HttpCall;
+import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
 import io.defradb.http.SharedSchema;

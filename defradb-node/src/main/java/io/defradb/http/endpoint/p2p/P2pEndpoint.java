@@ -1,8 +1,8 @@
 package io.defradb.http.endpoint.p2p;
 
-import io.defradb.http.Method;
 import io.defradb.http.Endpoint;
 import io.defradb.http.HttpCall;
+import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
 import io.defradb.replication.Replication;

@@ -1,19 +1,19 @@
 package io.defradb.http.endpoint.retention;
 
-import io.defradb.http.endpoint.p2p.PeerJson;
-import io.defradb.json.JsonShape;
-import io.defradb.json.MemberCheck;
-import io.defradb.text.NearestName;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.retention.policy.PolicyJson;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.graphql.execution.FilterText;
+import io.defradb.http.endpoint.p2p.PeerJson;
 import io.defradb.json.JsonMembers;
+import io.defradb.json.JsonShape;
+import io.defradb.json.MemberCheck;
 import io.defradb.replication.PeerInfo;
 import io.defradb.replication.Replication;
 import io.defradb.replication.Replicator;
+import io.defradb.text.NearestName;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package io.defradb.db.catalog;
 
-import io.defradb.db.index.DocumentIndexes;
 import io.defradb.db.Catalog;
+import io.defradb.db.index.DocumentIndexes;
 import io.defradb.db.index.IndexBuilder;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;

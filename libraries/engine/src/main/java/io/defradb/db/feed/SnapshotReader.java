@@ -1,8 +1,5 @@
 package io.defradb.db.feed;
 
-import io.defradb.db.retention.policy.Forgotten;
-import java.util.Collections;
-import java.util.TreeSet;
 import io.defradb.acp.DocumentAccess;
 import io.defradb.acp.Principal;
 import io.defradb.db.CommitReader.Tip;
@@ -11,6 +8,7 @@ import io.defradb.db.DocumentReader;
 import io.defradb.db.Slice;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
+import io.defradb.db.retention.policy.Forgotten;
 import io.defradb.document.DocId;
 import io.defradb.document.FieldKind;
 import io.defradb.document.JsonWriter;
@@ -21,11 +19,13 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**

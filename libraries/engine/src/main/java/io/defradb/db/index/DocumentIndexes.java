@@ -1,12 +1,10 @@
 package io.defradb.db.index;
 
-import io.defradb.db.local.RecordKind;
-import io.defradb.db.local.LocalValue;
-import io.defradb.db.local.Codec;
-import java.util.function.Function;
-import java.util.function.BiFunction;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalValue;
+import io.defradb.db.local.RecordKind;
 import io.defradb.db.order.IndexOrders;
 import io.defradb.db.order.OrderLimits;
 import io.defradb.db.overlay.Overlay;
@@ -28,7 +26,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package io.defradb.db.index;
 
-import io.defradb.error.DefraException;
 import io.defradb.document.DateTimes;
 import io.defradb.document.DecimalStrings;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
+import io.defradb.error.DefraException;
 import java.time.Instant;
 import java.util.TreeMap;
 

@@ -1,8 +1,5 @@
 package io.defradb.db.txn;
 
-import io.defradb.document.Value;
-import java.util.Map;
-import java.util.Arrays;
 import io.defradb.acp.CollectionRights;
 import io.defradb.acp.DocumentAccess;
 import io.defradb.acp.DocumentRights;
@@ -54,13 +51,16 @@ import io.defradb.db.retention.policy.UniqueIndexRule;
 import io.defradb.db.retention.removal.Removal;
 import io.defradb.db.write.StoreWriter;
 import io.defradb.document.DocId;
+import io.defradb.document.Value;
 import io.defradb.lens.Lenses;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;

@@ -1,19 +1,19 @@
 package io.defradb.db.verify;
 
-import io.defradb.multiformats.Bytes;
-import io.defradb.db.keys.StoredFields;
-import io.defradb.db.keys.DocumentRecord;
-import io.defradb.db.keys.DocumentKey;
-import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.account.Cure;
 import io.defradb.db.account.NewNote;
 import io.defradb.db.account.Notice;
 import io.defradb.db.account.NoticeStore;
 import io.defradb.db.index.DocumentIndexes;
+import io.defradb.db.keys.ColumnFamilies;
+import io.defradb.db.keys.DocumentKey;
+import io.defradb.db.keys.DocumentRecord;
+import io.defradb.db.keys.StoredFields;
 import io.defradb.db.txn.Inspection;
 import io.defradb.db.txn.StoreDatabase;
 import io.defradb.document.DocId;
 import io.defradb.logging.Loggers;
+import io.defradb.multiformats.Bytes;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.IndexDescription;
 import io.defradb.storage.Cursor;

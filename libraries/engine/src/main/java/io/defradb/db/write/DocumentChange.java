@@ -1,7 +1,5 @@
 package io.defradb.db.write;
 
-import io.defradb.error.ErrorCode;
-import io.defradb.error.DefraException;
 import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
 import io.defradb.dag.DagLink;
@@ -16,6 +14,8 @@ import io.defradb.db.log.EncodedBlock;
 import io.defradb.db.secret.FieldKeys;
 import io.defradb.document.DocId;
 import io.defradb.document.ValueCbor;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;

@@ -1,12 +1,12 @@
 package io.defradb.db.write;
 
-import io.defradb.db.identity.InitialCounters;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.DocumentWriter.FreeKey;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.identity.DeclaredKey;
 import io.defradb.db.identity.Generations;
+import io.defradb.db.identity.InitialCounters;
 import io.defradb.db.identity.KeyFinder;
 import io.defradb.db.identity.Referrers;
 import io.defradb.db.migrate.Migrations;

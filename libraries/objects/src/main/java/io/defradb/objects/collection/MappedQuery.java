@@ -1,6 +1,5 @@
 package io.defradb.objects.collection;
 
-import java.util.Objects;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -13,6 +12,7 @@ import io.defradb.objects.mapping.ClassMapping;
 import io.defradb.objects.spi.DocumentStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;

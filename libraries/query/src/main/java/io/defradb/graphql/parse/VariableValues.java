@@ -1,6 +1,5 @@
 package io.defradb.graphql.parse;
 
-import java.util.Set;
 import io.defradb.document.InputText;
 import io.defradb.document.Value;
 import io.defradb.document.ValueConverter;
@@ -16,6 +15,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 

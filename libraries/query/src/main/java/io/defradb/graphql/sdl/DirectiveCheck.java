@@ -1,10 +1,10 @@
 package io.defradb.graphql.sdl;
 
-import io.defradb.graphql.syntax.Literal;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.graphql.schema.TypeDef;
 import io.defradb.graphql.schema.TypeSystem;
+import io.defradb.graphql.syntax.Literal;
 import io.defradb.graphql.syntax.Node;
 import io.defradb.graphql.syntax.SdlDocument;
 import io.defradb.graphql.validation.LiteralCheck;

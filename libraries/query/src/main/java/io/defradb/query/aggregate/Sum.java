@@ -1,9 +1,9 @@
 package io.defradb.query.aggregate;
 
-import java.math.BigInteger;
-import io.defradb.error.ErrorCode;
-import io.defradb.error.DefraException;
 import io.defradb.document.Value;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import java.math.BigInteger;
 
 /**
  * A running total for the query aggregates {@code _sum} and {@code _avg}. It is an exact integer

@@ -1,9 +1,9 @@
 package io.defradb.query.plan;
 
-import java.util.Objects;
-import io.defradb.request.Page;
-import io.defradb.error.ErrorCode;
 import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.request.Page;
+import java.util.Objects;
 
 /**
  * The offset and limit that a query plan applies to its rows for pagination.

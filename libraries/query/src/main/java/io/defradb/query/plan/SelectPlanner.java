@@ -1,10 +1,10 @@
 package io.defradb.query.plan;
 
-import io.defradb.error.ErrorCode;
-import io.defradb.error.DefraException;
 import io.defradb.document.DocId;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.request.Aggregate;
 import io.defradb.request.CommitSelect;
 import io.defradb.request.Filter;

@@ -1,9 +1,9 @@
 package io.defradb.v019.schema;
 
-import io.defradb.json.MemberCheck;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.defradb.json.MemberCheck;
 import io.defradb.schema.CollectionDescription;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.change.CollectionChange;

@@ -1,10 +1,13 @@
 package io.defradb.db.merge;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.defradb.acp.Principal;
+import io.defradb.db.RetryingTransactions;
+import io.defradb.db.Transaction;
+import io.defradb.db.write.WriteRandom;
 import io.defradb.document.JsonWriter;
 import io.defradb.graphql.GraphqlParser;
 import io.defradb.graphql.execution.GraphqlExecutor;
@@ -12,10 +15,6 @@ import io.defradb.graphql.execution.GraphqlRequest;
 import io.defradb.query.operator.QueryLimits;
 import io.defradb.query.plan.ViewQueries;
 import io.defradb.v019.Dialect;
-import io.defradb.acp.Principal;
-import io.defradb.db.RetryingTransactions;
-import io.defradb.db.Transaction;
-import io.defradb.db.write.WriteRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +27,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -1,12 +1,12 @@
 package io.defradb.db.merge;
 
-import io.defradb.acp.PublicDocuments;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.defradb.acp.AccessControl;
 import io.defradb.acp.DocumentAccess;
 import io.defradb.acp.LocalAccessControl;
 import io.defradb.acp.Principal;
+import io.defradb.acp.PublicDocuments;
 import io.defradb.crdt.Delta;
 import io.defradb.crypto.Signer;
 import io.defradb.dag.Block;

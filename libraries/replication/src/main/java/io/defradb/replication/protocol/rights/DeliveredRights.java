@@ -1,7 +1,7 @@
 package io.defradb.replication.protocol.rights;
 
-import io.defradb.acp.PublicDocuments;
 import io.defradb.acp.DocumentRights;
+import io.defradb.acp.PublicDocuments;
 import io.defradb.acp.RightsStore;
 import io.defradb.db.MergeOutcome;
 import io.defradb.db.OfferedCommit;

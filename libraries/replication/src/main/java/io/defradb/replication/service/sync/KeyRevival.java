@@ -1,10 +1,10 @@
 package io.defradb.replication.service.sync;
 
-import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.acp.Principal;
 import io.defradb.db.CommitReader;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
+import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.AccountEntry;
