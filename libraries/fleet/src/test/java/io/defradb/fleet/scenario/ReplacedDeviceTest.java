@@ -157,8 +157,8 @@ class ReplacedDeviceTest {
     device.useFleet(invite(hub, "old", "", Map.of()));
     device.start();
 
-    awaitPumps(hub, "alarm 21");
-    awaitPumps(device, "alarm 21");
+    awaitPumps(hub, "alarm 22");
+    awaitPumps(device, "alarm 22");
     fleet.run(Duration.ofMinutes(2));
     fleet.awaitState(hub, "old", State.OK);
     assertThat(device.replication().account().entries()).isEmpty();
@@ -245,7 +245,7 @@ class ReplacedDeviceTest {
         YAML + "retention: [{collection: Pump, keepHistory: 3, evictAfter: 1h, confirmations: 1}]");
     SimulatedMember old = fleet.join("pump", "", Map.of());
     DocId docId = run(old);
-    create(old, "q", "written once");
+    old.replica().ingest("Pump", "{\"name\":\"q\"}", "{\"state\":\"written once\"}");
     fleet.run(Duration.ofMinutes(61));
     awaitPumps(old);
 
@@ -253,7 +253,7 @@ class ReplacedDeviceTest {
     awaitPumps(device, "running 20");
     update(device, docId, "alarm");
 
-    awaitPumps(hub, "alarm 21", "written once 1");
+    awaitPumps(hub, "alarm 21", "written once null");
     assertThat(pumps(device)).containsExactly("alarm 21");
   }
 
@@ -453,7 +453,7 @@ class ReplacedDeviceTest {
     device.start();
     fleet.run(Duration.ofMinutes(2));
 
-    assertThat(pumps(hub)).containsExactly("starting 20").isEqualTo(pumps(device));
+    assertThat(pumps(hub)).containsExactly("starting 21").isEqualTo(pumps(device));
     assertThat(device.replication().account().entries()).isEmpty();
   }
 }

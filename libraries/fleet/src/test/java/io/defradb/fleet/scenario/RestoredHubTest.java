@@ -10,10 +10,12 @@ import io.defradb.acp.Principal;
 import io.defradb.acp.StaffPolicy;
 import io.defradb.db.DocumentSummary;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
+import io.defradb.db.Transaction;
 import io.defradb.db.account.AccountEntry;
 import io.defradb.db.account.Reason;
 import io.defradb.db.feed.FeedState;
 import io.defradb.db.log.LogEntry;
+import io.defradb.db.merge.Replica;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.retention.summary.CounterSum;
 import io.defradb.db.retention.summary.SummaryRequest;
@@ -70,6 +72,21 @@ class RestoredHubTest {
   private static DocId create(SimulatedMember node) {
     return node.replica()
         .create(READING, "{\"name\":\"m\",\"site\":\"north\",\"total\":7}", EncryptionChoice.NONE);
+  }
+
+  /** Creates a reading whose total is in the unsigned commit that every importer writes alike. */
+  private static DocId importReading(SimulatedMember node) {
+    try (Transaction transaction = node.replica().database().begin(false)) {
+      var reading = transaction.catalog().requireByName(READING);
+      var values = Replica.parse(reading, "{\"name\":\"m\",\"site\":\"north\",\"total\":7}");
+      DocId docId =
+          transaction
+              .writer(Principal.ANONYMOUS)
+              .forImports()
+              .create(reading, values, EncryptionChoice.NONE);
+      transaction.commit();
+      return docId;
+    }
   }
 
   private void change(SimulatedMember node, DocId docId, String json, int times) {
@@ -522,7 +539,7 @@ class RestoredHubTest {
   @Test
   void givenADeviceThatOnlySends_thenASummaryShowsItNoIncrementOfAnotherWriter() {
     SimulatedMember meter = fleet.join("meter", "meter", Map.of("site", "north"));
-    DocId docId = create(hub);
+    DocId docId = importReading(hub);
     change(hub, docId, "{\"total\":1}", 3);
     List<Cid> known =
         hub.replica().log(0).stream().map(LogEntry::cid).filter(Objects::nonNull).toList();
@@ -538,7 +555,7 @@ class RestoredHubTest {
             .toCompletableFuture();
     fleet.await("the hub has responded", response::isDone);
 
-    // It may fetch back the unsigned commits that every creator of the key writes alike.
+    // It may fetch back the unsigned commits that every importer of the key writes alike.
     assertThat(CounterSum.decode(response.join().fields().get("total").sum()).total()).isEqualTo(7);
   }
 
