@@ -2,6 +2,7 @@ package io.defradb.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -261,8 +262,12 @@ class StrictRequestsTest {
   void givenEitherSpellingOfADryRun_whenSent_thenNothingChanges(String name) throws Exception {
     String policy = "{'filter':{'text':{'_eq':'a'}},'dropUnconfirmed':true}";
 
-    assertThat(ok("PUT", "/retention/Note?" + name + "=True", policy).at("/ready/documents"))
-        .hasToString("1");
+    // Retention selects no document in its first second.
+    await()
+        .untilAsserted(() ->
+            assertThat(
+                    ok("PUT", "/retention/Note?" + name + "=True", policy).at("/ready/documents"))
+                .hasToString("1"));
     assertThat(ok("POST", "/schema/apply?" + name + "=1", "type Other { a: Int }").get("added"))
         .hasSize(1);
     assertThat(ok("GET", "/collections?name=Other", "")).isEmpty();

@@ -437,7 +437,8 @@ class DocumentAccessTest {
   @Test
   void givenAMaterializedViewThatTheOwnerRefreshes_whenQueried_thenItHoldsOnlyWhatIsOpenToAll()
       throws Exception {
-    String view = "{\"Query\":\"Book {title}\",\"SDL\":\"type Title {title: String}\"}";
+    String view =
+        "{\"Query\":\"Book {title}\",\"SDL\":\"type Title @materialized {title: String}\"}";
     assertThat(ann.sendRequest(node, "POST", "/api/v0/view", view).statusCode()).isEqualTo(200);
     Person.NOBODY.graphql(node, "mutation{create_Book(input:{title:'open',pages:1}){_docID}}");
     assertThat(ann.sendRequest(node, "POST", "/api/v0/view/refresh", "").statusCode())
@@ -570,7 +571,11 @@ class DocumentAccessTest {
   void givenAProtectedDocument_whenItsHistoryIsExported_thenOnlyReadersGetItAndRestoreItAsTheirs()
       throws Exception {
     Path hidden = root.resolve("bob.car");
-    assertThat(backup(node, bob, "export", hidden)).isEqualTo(200);
+    assertThat(backup(node, bob, "export", hidden)).isEqualTo(400);
+    assertThat(hidden).doesNotExist();
+    String partial = "{\"filepath\":\"" + hidden + "\",\"history\":true,\"partial\":true}";
+    assertThat(bob.sendRequest(node, "POST", "/api/v0/backup/export", partial).statusCode())
+        .isEqualTo(200);
     assertThat(Files.readString(hidden, StandardCharsets.ISO_8859_1)).doesNotContain(docId);
     Path file = root.resolve("ann.car");
     assertThat(backup(node, ann, "export", file)).isEqualTo(200);
@@ -585,7 +590,9 @@ class DocumentAccessTest {
     assertThat(backup(node, ann, "import", file)).isEqualTo(200);
     assertThat(ann.graphql(node, "query{Book{_docID title}}")).contains(docId, "secret");
     assertThat(bob.graphql(node, "query{Book{_docID title}}")).doesNotContain(docId, "secret");
-    assertThat(Person.NOBODY.graphql(node, "query{commits{cid}}")).doesNotContain("bafy");
+    assertThat(Person.NOBODY.graphql(node, "query{commits{docID delta}}"))
+        .as("only the commit of the branchable collection, which has no values")
+        .isEqualTo("{\"data\":{\"commits\":[{\"delta\":null,\"docID\":null}]}}");
   }
 
   private static int backup(DefraNode node, Person person, String way, Path file) throws Exception {

@@ -96,7 +96,10 @@ class NodeAccessTest {
       post(node, ann, "/api/v0/acp/node/disable");
       String transaction = post(node, bob, "/api/v0/tx").replaceAll("\\D", "");
       post(node, ann, "/api/v0/acp/node/re-enable");
-      assertThat(bob.postIn(node, transaction, "/api/v0/purge").body().strip()).isEqualTo(REFUSED);
+      assertThat(bob.postIn(node, transaction, "/api/v0/purge").body())
+          .contains("cannot be part of a transaction");
+      assertThat(bob.sendRequest(node, "POST", "/api/v0/purge", "").body().strip())
+          .isEqualTo(REFUSED);
     }
   }
 

@@ -31,7 +31,7 @@ class SubscriptionEventsTest {
   }
 
   @Test
-  void givenABranchableCollection_whenADocumentChanges_thenItsOwnCommitIsAnEmptyEvent()
+  void givenABranchableCollection_whenADocumentChanges_thenItsOwnCommitIsNoEvent()
       throws Exception {
     try (var events = new EventReader(node, "subscription {Tree {n}}")) {
       TestNodes.graphql(node, "mutation {create_Tree(input: {n: 1}) {n}}");
@@ -39,7 +39,6 @@ class SubscriptionEventsTest {
       TestNodes.graphql(node, "mutation {create_Tree(input: {n: 2}) {n}}");
       for (int n = 1; n <= 2; n++) {
         assertThat(events.next()).isEqualTo("{\"data\":{\"Tree\":[{\"n\":" + n + "}]}}");
-        assertThat(events.next()).isEqualTo("{\"data\":{\"Tree\":[]}}");
       }
     }
   }

@@ -49,7 +49,8 @@ final class TestFleet implements AutoCloseable {
 
   /** Starts or restarts the node with a name. {@code token} is {@code null} to join no fleet. */
   DefraNode start(String name, @Nullable String token) {
-    NodeConfig config = TestNodes.networked(directory.resolve(name), List.of());
+    NodeConfig config =
+        TestNodes.protecting(TestNodes.networked(directory.resolve(name), List.of()));
     DefraNode node = ApplicationNodes.start(config, token);
     nodes.add(node);
     return node;

@@ -151,8 +151,14 @@ class RevocationsTest {
     for (String book : List.of(diary, node.addBook(node.owner, "atlas"))) {
       node.relate("POST", "Book", book, "reader", "*");
     }
-    node.ok("POST", "/view", "{'Query':'Book { title }','SDL':'type Shelf { title: String }'}");
-    node.ok("POST", "/view", "{'Query':'Shelf { title }','SDL':'type Wall { title: String }'}");
+    node.ok(
+        "POST",
+        "/view",
+        "{'Query':'Book { title }','SDL':'type Shelf @materialized { title: String }'}");
+    node.ok(
+        "POST",
+        "/view",
+        "{'Query':'Shelf { title }','SDL':'type Wall @materialized { title: String }'}");
     node.ok("POST", "/view/refresh", "");
     String open = begin(bob);
     assertThat(titles(bob, "Wall", "x-defradb-tx", open)).hasSize(2);
@@ -299,7 +305,10 @@ class RevocationsTest {
     String eve = node.addKey("eve");
     node.relate("POST", "Book", diary, "banned", "did:apikey:eve");
     node.relate("POST", "Book", diary, "reader", "*");
-    node.ok("POST", "/view", "{'Query':'Book { title }','SDL':'type Shelf { title: String }'}");
+    node.ok(
+        "POST",
+        "/view",
+        "{'Query':'Book { title }','SDL':'type Shelf @materialized { title: String }'}");
     node.ok("POST", "/view/refresh", "");
     assertThat(titles(bob, "Shelf")).containsExactly("diary");
 

@@ -89,14 +89,15 @@ class FilteredReplicationTest {
     return set(sendRequest(to, "GET", "/api/v0/p2p/info", "").body(), collections, filter);
   }
 
-  /** Sets the replicator of a peer that need not run. */
+  /** Sets the replicator of a peer that need not run. An empty {@code filter} is omitted. */
   private HttpResponse<String> set(String info, String collections, String filter)
       throws Exception {
+    String rest = filter.isEmpty() ? "" : ",\"Filter\":" + filter;
     return sendRequest(
         source,
         "POST",
         "/api/v0/p2p/replicators",
-        "{\"Info\":" + info + ",\"Collections\":" + collections + ",\"Filter\":" + filter + "}");
+        "{\"Info\":" + info + ",\"Collections\":" + collections + rest + "}");
   }
 
   private void setFilter(String filter) throws Exception {
@@ -162,7 +163,9 @@ class FilteredReplicationTest {
         new DefraClient(
             ClientSettings.anonymous("http://127.0.0.1:" + source.httpAddress().getPort()));
     client.setReplicator(
-        address, List.of(), Map.of("Reading", Map.of("site", Map.of("_eq", "north"))));
+        address,
+        List.of("Reading", "Note"),
+        Map.of("Reading", Map.of("site", Map.of("_eq", "north"))));
     create(source, "south", 3);
     create(source, "north", 4);
     assertReplicated(1, 4);
@@ -269,14 +272,14 @@ class FilteredReplicationTest {
     update(source, known, "{site: \"south\", value: 3}");
     create(source, "north", 4);
     target = start("target");
-    assertThat(set(target, "[]", "null").statusCode()).isEqualTo(200); // it has another port now
+    assertThat(set(target, "[]", "").statusCode()).isEqualTo(200); // it has another port now
     assertReplicated(3, 4);
   }
 
   @Test
   void givenATargetWithAllDocuments_whenOneIsDeletedBeforeTheFirstFilter_thenItIsDeletedThere()
       throws Exception {
-    setFilter("{}");
+    setFilter("");
     String deleted = create(source, "south", 1);
     create(source, "north", 2);
     assertReplicated(1, 2);
@@ -285,7 +288,7 @@ class FilteredReplicationTest {
     delete(source, deleted);
     assertThat(set(info, "[\"Reading\"]", NORTH).statusCode()).isEqualTo(200);
     target = start("target");
-    assertThat(set(target, "[]", "null").statusCode()).isEqualTo(200); // it has another port now
+    assertThat(set(target, "[]", "").statusCode()).isEqualTo(200); // it has another port now
     assertReplicated(2);
   }
 
@@ -306,7 +309,7 @@ class FilteredReplicationTest {
     update(source, former, "{value: 4}");
     create(source, "south", 5);
     target = start("target");
-    assertThat(set(target, "[]", "null").statusCode()).isEqualTo(200); // it has another port now
+    assertThat(set(target, "[]", "").statusCode()).isEqualTo(200); // it has another port now
     assertReplicated(4, 5);
     assertThat(countAll(target)).isEqualTo(3);
   }
@@ -319,7 +322,7 @@ class FilteredReplicationTest {
     addZone(target);
     String second = activeVersion();
     setFilter("{\"Reading\":{\"zone\":{\"_eq\":\"a\"}}}");
-    assertThat(set(target, "[\"Note\"]", "null").statusCode()).isEqualTo(200);
+    assertThat(set(target, "[\"Note\"]", "").statusCode()).isEqualTo(200);
     String docId = create(source, "north", 1);
     update(source, docId, "{zone: \"a\"}");
     assertReplicated(1);

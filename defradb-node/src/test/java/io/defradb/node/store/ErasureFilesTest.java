@@ -186,7 +186,7 @@ class ErasureFilesTest {
         hub,
         "POST",
         "/view",
-        "{\"Query\":\"Customer { name note }\",\"SDL\":\"type Card { name: String note: String }\"}");
+        "{\"Query\":\"Customer { name note }\",\"SDL\":\"type Card @materialized { name: String note: String }\"}");
     send(hub, "POST", "/view/refresh", "");
     assertThat(TestNodes.graphql(hub, "{Card(order:{name:ASC}){name}}")).contains(secrets.get(1));
     for (String secret : secrets) {

@@ -25,7 +25,8 @@ class PowerCutTest {
   private int count;
 
   private EmbeddedDatabase open() {
-    EmbeddedDatabase database = EmbeddedDatabase.open(running);
+    EmbeddedDatabase database =
+        EmbeddedDatabase.builder().directory(running).syncWrites(false).open();
     database.addSchema("type Reading { n: Int }");
     return database;
   }
@@ -46,6 +47,17 @@ class PowerCutTest {
         if (name.startsWith(prefix) && !name.startsWith("METADATA")) {
           Files.write(cut.resolve(name), Files.readAllBytes(file));
         }
+      }
+    }
+  }
+
+  @Test
+  void givenNoSetting_whenAWriteReturns_thenItIsSynced() throws IOException {
+    try (EmbeddedDatabase database = EmbeddedDatabase.open(running)) {
+      database.addSchema("type Reading { n: Int }");
+      for (int round = 0; round < 8; round++) {
+        write(database);
+        assertThat(isSynced(running)).isTrue();
       }
     }
   }

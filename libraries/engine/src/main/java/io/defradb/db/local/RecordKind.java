@@ -93,7 +93,7 @@ public enum RecordKind {
   FEED_MARK(Space.HUB, "m", atMost(10_000)),
   SINK_TAKEOVER(Space.HUB, "t", per("sink and partition")),
   INDEX_ORDER(Space.INDEX_ORDER, "mp", per("page of an index"), ENDS_WITH_DOCUMENT, DERIVED),
-  INDEX_FORMS(Space.INDEX_ORDER, "e", ONE),
+  INDEX_FORMS(Space.INDEX_ORDER, "e", ONE, DERIVED),
   RETENTION_POLICY(Space.RETENTION, "p", per("collection"), RESTRICTED_BY_RESTORE),
   RETENTION_STATE(Space.RETENTION, "kaxnrcmesz", per("collection"), KEEPS_DOC_ID),
   RETENTION_FIGURE(Space.RETENTION, "ECDMPKNUYXTSLRGFOVWBQHJ", per("collection")),
