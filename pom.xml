@@ -129,7 +129,7 @@
     <h2.version>2.6.260</h2.version>
     <hibernate.version>7.1.0.Final</hibernate.version>
     <mongo-kafka.version>2.0.1</mongo-kafka.version>
-    <japicmp.version>1.1.0</japicmp.version>
+    <javassist.version>3.33.0-GA</javassist.version>
     <jmh.version>1.37</jmh.version>
     <jnats.version>2.27.0</jnats.version>
     <objectbox.version>5.1.0</objectbox.version>
@@ -680,16 +680,9 @@
         <version>${archunit.version}</version>
       </dependency>
       <dependency>
-        <groupId>com.github.siom79.japicmp</groupId>
-        <artifactId>japicmp</artifactId>
-        <version>${japicmp.version}</version>
-        <exclusions>
-          <exclusion>
-            <!-- For reports as XML. -->
-            <groupId>org.glassfish.jaxb</groupId>
-            <artifactId>jaxb-runtime</artifactId>
-          </exclusion>
-        </exclusions>
+        <groupId>org.javassist</groupId>
+        <artifactId>javassist</artifactId>
+        <version>${javassist.version}</version>
       </dependency>
       <dependency>
         <groupId>org.openjdk.jmh</groupId>

@@ -61,8 +61,8 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>com.github.siom79.japicmp</groupId>
-      <artifactId>japicmp</artifactId>
+      <groupId>org.javassist</groupId>
+      <artifactId>javassist</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -7,9 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a type that applications may use. Once it is released, later releases keep its public and
- * protected members and nested types. A type without this annotation is internal, even if it is
- * {@code public}.
+ * Marks a type that applications may use. A change that breaks them needs a step in the changelog.
+ * A type without this annotation is internal, even if it is {@code public}.
  */
 @Documented
 @Retention(RetentionPolicy.CLASS)

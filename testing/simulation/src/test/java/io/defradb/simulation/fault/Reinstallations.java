@@ -10,7 +10,6 @@ import io.defradb.simulation.world.Type;
 import io.defradb.simulation.world.World;
 import io.defradb.simulation.world.Write;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * Replaces a device by one with its name and an empty folder. The new device's writes must win
@@ -39,9 +38,6 @@ public record Reinstallations(World world, Dice dice) implements Feature {
     Member hub = world.hubs().findFirst().orElseThrow();
     for (Copy copy : hub.copies().values()) {
       List<Write> all = world.ledger.below(copy.docId(), copy.heads());
-      if (all.stream().anyMatch(write -> hasLostUnseen(copy, write, all))) {
-        verdict.allowAlarm(copy.type(), copy.docId());
-      }
       List<Write> writes =
           all.stream().filter(write -> write.values().containsKey(Type.STATE)).toList();
       for (Write old : writes) {
@@ -51,36 +47,6 @@ public record Reinstallations(World world, Dice dice) implements Feature {
             .forEach(write -> check(copy, old, write, verdict));
       }
     }
-  }
-
-  /**
-   * Returns whether a new device's value has lost against a concurrent write that the flows do not
-   * send to it. The device cannot tell that write from one of its predecessor.
-   */
-  private boolean hasLostUnseen(Copy copy, Write write, List<Write> all) {
-    return isKeyed(copy.type())
-        && copy.type().allFlows().anyMatch(flow -> !flow.isDown())
-        && world.members().anyMatch(old -> isSuccessor(write.author(), old))
-        && all.stream()
-            .filter(other -> other.author() != write.author())
-            .filter(other -> !world.ledger.follows(write, other))
-            .filter(other -> !world.ledger.follows(other, write))
-            .anyMatch(other -> mayHaveWonAField(other, write, copy, all));
-  }
-
-  /** A write that has replaced either value hides which of them had won. */
-  private boolean mayHaveWonAField(Write winner, Write loser, Copy copy, List<Write> all) {
-    List<Write> later =
-        all.stream()
-            .filter(it -> world.ledger.follows(it, winner) || world.ledger.follows(it, loser))
-            .toList();
-    return winner.values().keySet().stream()
-        .filter(field -> !field.equals(Type.COUNT) && !field.equals(Type.LOAD))
-        .filter(loser.values()::containsKey)
-        .filter(field -> !Objects.equals(winner.values().get(field), loser.values().get(field)))
-        .anyMatch(field ->
-            Objects.equals(winner.values().get(field), copy.values().get(field))
-                || later.stream().anyMatch(it -> it.values().containsKey(field)));
   }
 
   private static boolean isKeyed(Type type) {

@@ -18,6 +18,7 @@ record Convergence(World world, Verdict verdict) {
     for (Member hub : world.hubs().toList()) {
       for (Copy copy : hub.copies().values()) {
         checkState(hub, copy);
+        new OneWayConflicts(world).judge(copy, verdict);
         world.active().filter(other -> other != hub).forEach(other -> check(hub, copy, other));
       }
     }

@@ -1,21 +1,17 @@
 package io.defradb.system.rules;
 
-import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
 import java.lang.reflect.Modifier;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipOutputStream;
 import javassist.ClassPool;
 import javassist.CtClass;
 import javassist.NotFoundException;
 import javassist.bytecode.AttributeInfo;
-import javassist.bytecode.BootstrapMethodsAttribute;
 import javassist.bytecode.ClassFile;
 import javassist.bytecode.ExceptionsAttribute;
 import javassist.bytecode.FieldInfo;
@@ -25,15 +21,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the project's classes that programs use: the given ones, and all that their public and
- * protected members mention. Only their declarations are kept.
+ * protected members mention.
  */
 final class PublicClasses {
   private static final Pattern TYPE_IN_SIGNATURE = Pattern.compile("L(io/defradb/[\\w/$]+)");
 
-  private static final long NO_TIME = 0; // equal classes give an equal jar
-
   private final ClassPool pool = new ClassPool();
-  private final TreeMap<String, ClassFile> found = new TreeMap<>();
+  private final Set<String> found = new TreeSet<>();
 
   /** For each collected class that was not given, the first declaration that mentions it. */
   private final Map<String, String> mentions = new TreeMap<>();
@@ -57,19 +51,17 @@ final class PublicClasses {
 
   private void add(String name) {
     CtClass type = name.startsWith("io.defradb.") ? pool.getOrNull(name) : null;
-    if (type == null || found.containsKey(name) || !isVisible(type.getModifiers())) {
+    if (type == null || found.contains(name) || !isVisible(type.getModifiers())) {
       return;
     }
     ClassFile file = type.getClassFile();
-    found.put(name, file);
+    found.add(name);
     addMentioned(name, file.getSuperclass());
     List.of(file.getInterfaces()).forEach(it -> addMentioned(name, it));
     addTypes(name, "", file.getAttribute(SignatureAttribute.tag));
     type.getRefClasses().stream().filter(it -> it.startsWith(name + "$")).forEach(this::add);
-    file.removeAttribute(BootstrapMethodsAttribute.tag);
     file.getFields().removeIf(field -> !isVisible(field.getAccessFlags()));
     file.getMethods().removeIf(method -> !isVisible(method.getAccessFlags()));
-    file.getMethods().forEach(MethodInfo::removeCodeAttribute);
     for (FieldInfo field : file.getFields()) {
       String member = name + "." + field.getName();
       addTypes(member, field.getDescriptor(), field.getAttribute(SignatureAttribute.tag));
@@ -93,9 +85,9 @@ final class PublicClasses {
   }
 
   private void addMentioned(String declaration, String name) {
-    if (!found.containsKey(name)) {
+    if (!found.contains(name)) {
       add(name);
-      if (found.containsKey(name)) {
+      if (found.contains(name)) {
         mentions.put(name, declaration);
       }
     }
@@ -105,17 +97,8 @@ final class PublicClasses {
     return Modifier.isPublic(modifiers) || Modifier.isProtected(modifiers);
   }
 
-  /** Returns a jar with the collected classes. */
-  byte[] jar() throws IOException {
-    var bytes = new ByteArrayOutputStream();
-    try (var jar = new ZipOutputStream(bytes)) {
-      for (var type : found.entrySet()) {
-        var entry = new ZipEntry(type.getKey().replace('.', '/') + ".class");
-        entry.setTime(NO_TIME);
-        jar.putNextEntry(entry);
-        type.getValue().write(new DataOutputStream(jar));
-      }
-    }
-    return bytes.toByteArray();
+  /** Returns the names of the collected classes. */
+  Set<String> names() {
+    return found;
   }
 }
