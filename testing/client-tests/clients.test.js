@@ -38,7 +38,6 @@ describe('GraphQL clients', { timeout: 600_000 }, () => {
     }
 
     assert.deepEqual(results.filter(({ status }) => status !== 'ok').map(({ id }) => id).sort(), [
-      '3E3A', '8764', // no query
       '58B0', '58B1', '58B2', '58B3', // invalid extensions
       '9ABE', // no Content-Type
     ].sort());
