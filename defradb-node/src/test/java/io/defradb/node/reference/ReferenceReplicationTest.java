@@ -548,7 +548,7 @@ class ReferenceReplicationTest {
   }
 
   @Test
-  void givenTheReferencesTypeWithAKey_whenTwoNodesCreateOneDocument_thenItsStockCountsOnce()
+  void givenTheReferencesTypeWithAKey_whenTwoNodesCreateOneDocument_thenTheirStocksAreAdded()
       throws Exception {
     Peer reference = fleet.reference();
     reference.sendRequest(
@@ -566,7 +566,7 @@ class ReferenceReplicationTest {
     String definitions = reference.sendRequest("GET", "/collections?get_inactive=true", "").body();
     String info = reference.sendRequest("GET", "/p2p/info", "").body();
 
-    for (int stock : List.of(19, 18)) {
+    for (int stock : List.of(19, 38)) {
       Peer ours = fleet.startNode();
       assertThat(ours.sendRequest("POST", "/schema/pull", "{\"Info\":" + info + "}").body())
           .contains("pull from the URL");
