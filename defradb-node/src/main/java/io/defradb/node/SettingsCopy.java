@@ -106,9 +106,8 @@ final class SettingsCopy {
       values.put("net.kms", config.net().hasKeyExchange() ? "pubsub" : "none");
     }
     addMqtt(values, config.mqtt());
-    if (config.store().durability() == NodeConfig.Durability.OS) {
-      values.put("datastore.durability", "os");
-    }
+    boolean isSynced = config.store().durability() == NodeConfig.Durability.SYNC;
+    values.put("datastore.durability", isSynced ? "sync" : "os");
     if (!config.isDevelopment()) {
       values.put("development", false);
     }

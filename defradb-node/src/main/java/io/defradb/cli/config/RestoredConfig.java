@@ -29,7 +29,8 @@ public final class RestoredConfig {
   private final Map<String, Object> saved;
 
   /**
-   * Combines the settings of two backups. The newest decides on security, but ends no protection.
+   * Combines the settings of two backups. The newest decides on durability and security, but ends
+   * no protection.
    */
   public RestoredConfig(Settings settings, String restored, String newest) {
     this.settings = settings;
@@ -41,6 +42,7 @@ public final class RestoredConfig {
         saved.compute(setting.key(), (key, any) -> later.get(key));
       }
     }
+    saved.compute(Setting.DURABILITY.key(), (key, any) -> later.get(key));
   }
 
   /**

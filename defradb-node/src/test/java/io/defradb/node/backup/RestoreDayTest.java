@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.defradb.cli.InProcessCli;
 import io.defradb.cli.config.Setting;
 import io.defradb.crypto.KeyType;
+import io.defradb.node.NodeConfig;
 import io.defradb.node.testing.BackedUpNode;
 import io.defradb.node.testing.ClosedNode;
 import io.defradb.node.testing.Person;
@@ -317,7 +318,8 @@ class RestoreDayTest {
   @Test
   void givenALaterDurability_whenAnOlderBackupIsRestored_thenItIsKept() throws Exception {
     node.backUp();
-    Files.writeString(node.root.resolve("config.yaml"), "datastore: {durability: sync}");
+    node.close();
+    node = new ClosedNode(folder.resolve("node"), NodeConfig.Durability.SYNC);
     node.backUp();
 
     node.cli.run(RESTORE + " --backup 1").ok();

@@ -53,7 +53,12 @@ resources:
   public final String owner;
 
   public ClosedNode(Path root, String... trustedProxies) {
+    this(root, NodeConfig.Durability.OS, trustedProxies);
+  }
+
+  public ClosedNode(Path root, NodeConfig.Durability durability, String... trustedProxies) {
     NodeConfig open = TestNodes.onDisk(root);
+    NodeConfig.Store store = open.store();
     NodeConfig.Api api =
         open.api()
             .with(
@@ -66,7 +71,7 @@ resources:
             new NodeConfig(
                 root,
                 api,
-                open.store(),
+                new NodeConfig.Store(false, store.directory(), store.isEncrypted(), durability),
                 open.keys(),
                 open.net(),
                 new NodeConfig.Acp(true, "local", OWNER.identity()),

@@ -112,6 +112,7 @@ class SourceAccessSystemTest {
             folder.resolve("node.crt").toString(),
             "--privkeypath",
             folder.resolve("node.key").toString(),
+            "--allow-public-documents",
             "--document-acp-type",
             "local")) {
       String collection = TestCluster.fresh("Guarded");

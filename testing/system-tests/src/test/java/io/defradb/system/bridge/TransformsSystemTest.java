@@ -75,9 +75,9 @@ class TransformsSystemTest {
   void givenTheUnsignedCommitsOfKeys_whenVerified_thenTheirSuccessorsProveThem() throws Exception {
     String collection = TestCluster.fresh("Stock");
     testCluster.node.addSchema(
-        "type %s @key(fields: [\"id\"]) { id: Int name: String left: Int @crdt(type: pncounter) }"
+        "type %s @key(fields: [\"id\"]) { id: Int name: String left: Int @crdt(type: pncounter) @default(int: 20) }"
             .formatted(collection));
-    mutate("create_%s(input: {id: 1, left: 20})", collection);
+    mutate("create_%s(input: {id: 1, name: \"a\"})", collection);
     testCluster.node.ingest(
         """
         {"position": {"sink": "%1$s", "clusterId": "c", "topic": "t", "topicId": "i", "partition": 0},
