@@ -4,7 +4,6 @@ import static java.net.http.HttpRequest.BodyPublishers.ofString;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.defradb.cli.Main;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -28,6 +27,11 @@ import org.junit.jupiter.api.io.TempDir;
 class SmallHeapReplicationTest {
   private static final Pattern API = Pattern.compile("GraphQL endpoint at (\\S+)/graphql");
   private static final Pattern DOC_ID = Pattern.compile("(bae-[0-9a-f-]+)");
+
+  /** The indexes of the jars on the tests' class path would take a part of a small heap. */
+  private static final Path LAUNCHER =
+      Path.of(System.getProperty("defradb.home", ".."), "bin", "defradb");
+
   private static final Duration LIMIT = Duration.ofMinutes(5);
 
   @TempDir Path folder;
@@ -44,17 +48,16 @@ class SmallHeapReplicationTest {
   /** Starts a node with the type, and returns the address of its API. */
   private String start(String name, String heap) throws Exception {
     var command = new ArrayList<String>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-Xmx" + heap, "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError"));
-    command.addAll(
-        List.of("-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path")));
-    command.addAll(List.of(Main.class.getName(), "start", "--url", "127.0.0.1:0"));
+    command.addAll(List.of(LAUNCHER.toString(), "start", "--url", "127.0.0.1:0"));
     command.addAll(List.of("--rootdir", folder.resolve(name).toString(), "--durability", "os"));
     command.addAll(List.of("--p2paddr", "/ip4/127.0.0.1/tcp/0", "--no-mdns"));
     command.addAll(List.of("--no-keyring", "--no-signing", "--no-log-color"));
     Path log = folder.resolve(name + ".log");
-    processes.add(
-        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start());
+    var builder =
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
+    builder.environment().put("DEFRADB_HEAP", heap);
+    builder.environment().remove("DEFRADB_JAVA_OPTS"); // only optimized code hashes fast
+    processes.add(builder.start());
     await()
         .atMost(LIMIT)
         .failFast(this::hasEnded)
