@@ -73,7 +73,7 @@ export default function accessTests(): void {
       );
       assert.deepEqual(await device.all(), await onNode(type));
 
-      await node.call("PUT", "roles/viewer", { read: ["Other"], write: [] });
+      await node.call("PUT", "roles/viewer", { read: [await addType()], write: [] });
       await eventually(() => device.sync());
       assert.deepEqual((await device.status()).denied, [type]);
       assert.doesNotMatch(await device.stored("a"), /secret/);

@@ -34,6 +34,11 @@ public record Credentials(
     this(principal, validFor, login, isCurrent, isCurrent);
   }
 
+  /** Returns whether the caller has shown a secret that a stranger cannot create. */
+  public boolean hasIssuedSecret() {
+    return login.equals("api-key") || login.equals("oidc");
+  }
+
   public Credentials with(Principal other) {
     return new Credentials(other, validFor, login, isCurrent, isUnrevoked);
   }

@@ -96,8 +96,8 @@ final class NodeCheckpoints implements CheckpointSource {
               || transaction.catalog().all().stream().anyMatch(it -> it.policy() != null))) {
         throw new DefraException(
             ErrorCode.FORBIDDEN,
-            "a backup with keys or protected documents needs an administrator of the node, or the"
-                + " node's own identity: run the command with its --rootdir and keyring secret");
+            "a backup with keys or protected documents needs an administrator under node access control, or the"
+                + " node's own identity, because other logins cannot read everything: run the command with its --rootdir and keyring secret");
       }
     }
     if (withKeys && !isConfidential) {

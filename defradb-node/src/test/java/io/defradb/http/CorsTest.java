@@ -102,6 +102,7 @@ class CorsTest {
     "GET,evil.example,User-Agent: Mozilla/5.0 (X11; Linux x86_64),403",
     "POST,evil.example:9181,Origin: http://evil.example:9181,403",
     "GET,evil.example,Accept-Language: en,403",
+    "POST,evil.example,Accept-Language: *,200",
     "GET,evil.example,Origin: https://a.example,200",
     "POST,evil.example,User-Agent: curl/8.5.0,200",
     "GET,localhost:9181,User-Agent: Mozilla/5.0,200",

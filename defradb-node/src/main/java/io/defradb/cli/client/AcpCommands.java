@@ -38,7 +38,11 @@ final class AcpCommands {
                 List.of(
                     Command.named("add", "Add a policy, in YAML or JSON", AcpCommands::addPolicy)
                         .taking(Arguments.between(0, 1, "[policy | -]"))
-                        .with(Flag.text("file", "File that holds the policy").withShorthand('f')))),
+                        .with(
+                            Flag.text("file", "File that holds the policy").withShorthand('f'),
+                            Flag.text(
+                                "id",
+                                "ID that the policy has on another node. The command can then be repeated")))),
         new Group(
             "relationship",
             "Relations of actors to documents",
@@ -93,7 +97,8 @@ final class AcpCommands {
     }
     NodeCall node = NodeCall.of(call);
     byte[] body = JsonBody.utf8(policy.get());
-    node.print(node.send("POST", "/acp/document/policy", Map.of(), body));
+    Map<String, String> id = call.text("id").map(it -> Map.of("id", it)).orElse(Map.of());
+    node.print(node.send("POST", "/acp/document/policy", id, body));
   }
 
   private static Command documentRelationship(String name, String method, String summary) {

@@ -269,7 +269,7 @@ final class NodeCall {
     try {
       JsonNode error = parse(answer.body()).path("error");
       if (error.isTextual()) {
-        return error.asText();
+        return Remedies.addTo(error.asText());
       }
     } catch (IOException e) { // not JSON: shown unchanged
       return answer.status() + ": " + answer.text();

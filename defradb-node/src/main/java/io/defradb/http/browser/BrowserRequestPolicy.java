@@ -15,7 +15,9 @@ public final class BrowserRequestPolicy {
     /** The page may read, since its browser hides the response from it, but may change nothing. */
     READS_ONLY,
     FOREIGN_SITE,
-    FOREIGN_HOST
+    FOREIGN_HOST,
+    /** A read by a foreign host name, from a program such as Node.js or from a disguised page. */
+    UNKNOWN_READER
   }
 
   private final CorsPolicy cors;
@@ -48,19 +50,23 @@ public final class BrowserRequestPolicy {
     if (cors.isOpen() || cors.isAllowed(origin)) {
       return Verdict.ALLOWED;
     }
-    if ((isBrowser || hasLanguage(request)) && !hosts.contains(request.host())) {
-      return Verdict.FOREIGN_HOST;
-    }
+    // Browsers send the origin with all other requests, and let every page read from its WebSocket.
+    boolean isRead =
+        (request.method().equals("GET") || request.method().equals("HEAD"))
+            && !request.isWebSocketUpgrade();
     if (!isBrowser) {
-      return Verdict.ALLOWED;
+      return isRead && hasLanguage(request) && !hosts.contains(request.host())
+          ? Verdict.UNKNOWN_READER
+          : Verdict.ALLOWED;
+    }
+    if (!hosts.contains(request.host())) {
+      return Verdict.FOREIGN_HOST;
     }
     if (site != null) {
       boolean isOwn = site.equals("same-origin") || site.equals("none");
       return isOwn ? Verdict.ALLOWED : Verdict.FOREIGN_SITE;
     }
-    boolean isRead = request.method().equals("GET") || request.method().equals("HEAD");
-    // Browsers send the origin with these, and let every page read from its WebSocket.
-    if (!isRead || request.isWebSocketUpgrade()) {
+    if (!isRead) {
       boolean isOwn = origin == null || isOwn(origin, request.host());
       return isOwn ? Verdict.ALLOWED : Verdict.FOREIGN_SITE;
     }
@@ -70,7 +76,8 @@ public final class BrowserRequestPolicy {
 
   /**
    * Returns whether the request has a header that pages can change but not omit. Some browsers let
-   * pages change everything else that distinguishes them from programs. Node.js sends both headers.
+   * pages change everything else that distinguishes them from programs. Node.js sends the second
+   * header only to loopback and over TLS.
    */
   private static boolean hasLanguage(ReceivedRequest request) {
     return request.header("Accept-Language") != null && request.header("Sec-Fetch-Mode") == null;

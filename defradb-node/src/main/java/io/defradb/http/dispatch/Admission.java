@@ -46,13 +46,13 @@ record Admission(@Nullable Response refusal, Credentials caller, boolean mayChan
     Permission permission = operation == null ? null : operation.permission();
     boolean isOpenProbe = isProbe && operation != null && permission == null;
     if (page == BrowserRequestPolicy.Verdict.FOREIGN_HOST && !isOpenProbe) {
-      return refused(
-          "host name not allowed for browsers: " + request.host() + ": see --allowed-hosts");
+      return foreignHost(request);
     }
+    boolean needsSecret = page == BrowserRequestPolicy.Verdict.UNKNOWN_READER && !isOpenProbe;
     LoginCheck logins = httpApi.logins();
     boolean needsLogin = logins.isRequiredOf(client.isLocal());
     boolean isPage = !request.isApi() && permission == null;
-    if (isPage && (!needsLogin || request.path().equals(HEALTH_CHECK))) {
+    if (isPage && !needsSecret && (!needsLogin || request.path().equals(HEALTH_CHECK))) {
       return new Admission(null, Credentials.ANONYMOUS, false);
     }
     if (!isPage && page == BrowserRequestPolicy.Verdict.FOREIGN_SITE) {
@@ -65,10 +65,13 @@ record Admission(@Nullable Response refusal, Credentials caller, boolean mayChan
       caller = audit.identify(logins.login(attempt));
     } catch (DefraException rejected) {
       boolean asksAgain = needsLogin && request.hasBasicLogin();
-      return refused(rejection(rejected, asksAgain ? 401 : 403, audit));
+      return refused(rejection(rejected, asksAgain ? 401 : 403, needsLogin, audit));
     }
     if (needsLogin && caller.principal().isAnonymous()) {
       return refused(ErrorResponses.loginRequired(logins.nodeDid()));
+    }
+    if (needsSecret && !caller.hasIssuedSecret()) {
+      return foreignHost(request);
     }
     if (permission != null) {
       try {
@@ -81,7 +84,13 @@ record Admission(@Nullable Response refusal, Credentials caller, boolean mayChan
         return refused(ErrorResponses.of(refused, Operation.ErrorForm.CODED));
       }
     }
-    return new Admission(null, caller, !isPage && page == BrowserRequestPolicy.Verdict.ALLOWED);
+    boolean mayChange = page == BrowserRequestPolicy.Verdict.ALLOWED || needsSecret;
+    return new Admission(null, caller, !isPage && mayChange);
+  }
+
+  private static Admission foreignHost(ReceivedRequest request) {
+    return refused(
+        "host name not allowed for browsers: " + request.host() + ": see --allowed-hosts");
   }
 
   /**
@@ -104,8 +113,10 @@ record Admission(@Nullable Response refusal, Credentials caller, boolean mayChan
    * Records a failed login, and returns its response.
    *
    * @param status for wrong credentials; 401 makes a browser ask its user again
+   * @param needsLogin if false, wrong credentials get the Go node's text
    */
-  private static Response rejection(DefraException failure, int status, Auditor.Entry audit) {
+  private static Response rejection(
+      DefraException failure, int status, boolean needsLogin, Auditor.Entry audit) {
     if (failure instanceof LoginException rejected) {
       if (rejected.user().isEmpty()) {
         audit.noteFailedLogin(rejected.text());
@@ -123,7 +134,9 @@ record Admission(@Nullable Response refusal, Credentials caller, boolean mayChan
       return ErrorResponses.of(failure, Operation.ErrorForm.CODED);
     }
     audit.noteFailedLogin("wrong credentials");
-    return Response.text(status, "forbidden\n");
+    return Response.text(
+        status,
+        needsLogin ? "forbidden: the API key or token is wrong, or was revoked\n" : "forbidden\n");
   }
 
   Principal principal() {

@@ -237,6 +237,27 @@ class BackupLossesTest {
   }
 
   @Test
+  void givenAMergeThatViolatedAUniqueIndex_whenAnEmptyNodeImports_thenAllArrives()
+      throws Exception {
+    for (DefraNode each : List.of(node, other)) {
+      post(ann, each, "schema", "type Note {n: Int @index(unique: true) m: Int}");
+    }
+    post(ann, node, "collections/Note", "{'n':1,'m':1}");
+    post(ann, other, "collections/Note", "{'n':1,'m':2}");
+    warnings(ann, node, "export", "");
+    warnings(ann, other, "import", PARTIAL);
+    warnings(ann, other, "export", "");
+
+    try (DefraNode empty = DefraNode.builder().start()) {
+      post(Person.NOBODY, empty, "schema", "type Note {n: Int @index(unique: true) m: Int}");
+
+      assertThat(warnings(Person.NOBODY, empty, "import", "").toString())
+          .contains("unique index of Note");
+      assertThat(Person.NOBODY.graphql(empty, "{Note{m}}")).contains("\"m\":1", "\"m\":2");
+    }
+  }
+
+  @Test
   void givenATypeWithoutAnActiveVersion_whenAllIsExported_thenItIsNamed() throws Exception {
     String id =
         JSON.readTree(post(ann, node, "schema", "type Note {n: Int}").body())

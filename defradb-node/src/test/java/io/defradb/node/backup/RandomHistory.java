@@ -206,7 +206,10 @@ final class RandomHistory {
     int kind = facts.contains("role " + role) ? random.nextInt(12) : 0;
     if (kind < 2) {
       facts.add("role " + role);
-      toggle("reads " + role + " " + "ABC".charAt(random.nextInt(3)));
+      char type = "ABC".charAt(random.nextInt(3));
+      if (facts.contains("type " + type)) {
+        toggle("reads " + role + " " + type);
+      }
       node.ok(
           "PUT",
           "/roles/" + role,

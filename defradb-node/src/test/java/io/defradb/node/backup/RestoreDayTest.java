@@ -261,6 +261,7 @@ class RestoreDayTest {
 
   @Test
   void givenAnAbandonedBackupWithANewOwnerAndANarrowedRole_thenBothHold() throws Exception {
+    node.ok("POST", "/schema", "type Note { n: Int } type Memo { n: Int }");
     node.ok("PUT", "/roles/staff", "{'read':['Book','Note']}");
     node.cli.run("backup create old --include-keys").ok();
     node.ok("PUT", "/roles/staff", "{'read':['Book']}");

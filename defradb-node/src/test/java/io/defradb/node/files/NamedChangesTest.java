@@ -239,6 +239,18 @@ class NamedChangesTest {
             .asText();
     String sdl =
         "type Staff @policy(id: \"%s\", resource: \"e\") {k: Int @key pay: Int @permission(read: \"pay\")}";
+    assertThat(files.cli.run("client acp document policy add -f staff.yml").error())
+        .contains("-i FILE");
+    assertThat(
+            files
+                .cli
+                .run("client acp document policy add -i ann.json -f staff.yml --id " + policy)
+                .json()
+                .path("PolicyID")
+                .asText())
+        .isEqualTo(policy);
+    assertThat(files.cli.run(utf8(sdl.formatted("0".repeat(64))), "client schema add -").error())
+        .contains("policy add --id");
     files.cli.run(utf8(sdl.formatted(policy)), "client schema add -").ok();
     files.load("Staff", "k,pay\n1,7000\n", "-i ann.json").ok();
     assertThat(files.cli.run("client export -c Staff staff.csv").error())

@@ -1,7 +1,10 @@
 package io.defradb.node.login;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.defradb.client.ClientSettings;
+import io.defradb.client.DefraClient;
 import io.defradb.crypto.KeyType;
 import io.defradb.http.login.ApiKey;
 import io.defradb.http.login.LoginSettings;
@@ -11,6 +14,7 @@ import io.defradb.node.NodeConfig;
 import io.defradb.node.testing.BackedUpNode;
 import io.defradb.node.testing.Person;
 import io.defradb.node.testing.TestNodes;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -100,6 +104,60 @@ class OtherMachinesTest {
       assertThat(TestNodes.sendRequest(node, "GET", TYPES, "").statusCode()).isEqualTo(200);
       assertThat(node.administratorKey()).isEmpty();
     }
+  }
+
+  /** Node.js sends Accept-Language, as a page does whose host name was rebound to the node. */
+  @Test
+  void givenAnUnknownHostName_whenAProgramReadsLikeAPage_thenItNeedsAKey() throws Exception {
+    try (DefraNode node = startOnDisk(null)) {
+      String token =
+          BearerTokens.mint(
+              Person.make(KeyType.SECP256K1).identity(),
+              "db.example",
+              Instant.now(),
+              Duration.ofHours(1));
+
+      assertThat(readByName(node, keyInFile())).startsWith("HTTP/1.1 200");
+      assertThat(readByName(node, token)).startsWith("HTTP/1.1 403").contains("--allowed-hosts");
+    }
+  }
+
+  private static String readByName(DefraNode node, String token) throws Exception {
+    String request =
+        "GET %s HTTP/1.1\r\nHost: db.example\r\nAccept-Language: *\r\nAuthorization: Bearer %s\r\nConnection: close\r\n\r\n";
+    try (var socket = new Socket(node.url().getHost(), node.url().getPort())) {
+      socket
+          .getOutputStream()
+          .write(request.formatted(TYPES, token).getBytes(StandardCharsets.UTF_8));
+      return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+
+  @Test
+  void givenAWrongKey_whenAnotherMachineCalls_thenTheResponseSaysSo() throws Exception {
+    try (DefraNode node = startOnDisk(null)) {
+      assertThat(send(node, "Bearer undefined", "GET", TYPES, "").body())
+          .contains("key or token is wrong");
+    }
+  }
+
+  @Test
+  void givenTheTextOfTheKeyFile_whenAJavaClientSendsIt_thenItsLineEndIsIgnored() throws Exception {
+    try (DefraNode node = startOnDisk(null)) {
+      String text = Files.readString(root.resolve("admin.key"));
+
+      client(node, text).addSchema("type Note { n: Int }");
+
+      assertThat(send(node, keyInFile(), "GET", TYPES, "").body()).contains("Note");
+      assertThatThrownBy(() -> client(node, text + text).addSchema("type Other { n: Int }"))
+          .hasMessageContaining("neither an API key nor a token")
+          .hasMessageNotContaining(keyInFile());
+    }
+  }
+
+  private static DefraClient client(DefraNode node, String key) {
+    Duration patience = Duration.ofSeconds(30);
+    return new DefraClient(new ClientSettings(node.url(), () -> key, patience, patience));
   }
 
   @Test

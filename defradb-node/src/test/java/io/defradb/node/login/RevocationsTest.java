@@ -373,7 +373,12 @@ class RevocationsTest {
 
   @Test
   void givenALongList_thenOnlyTheAuditLineOfAFailedRequestIsCut() throws Exception {
-    String names = String.join(",", IntStream.range(0, 400).mapToObj(n -> "C" + n).toList());
+    List<String> types = IntStream.range(10, 40).mapToObj(n -> "C".repeat(50) + n).toList();
+    node.ok(
+        "POST",
+        "/schema",
+        String.join(" ", types.stream().map("type %s { n: Int }"::formatted).toList()));
+    String names = String.join(",", types);
     String role = "{'read':['" + names.replace(",", "','") + "']}";
 
     node.ok("PUT", "/roles/wide", role);

@@ -66,6 +66,13 @@ class StrictLoginRequestsTest {
     assertThat(revoke("reader", "did:key:ann")).isEqualTo(200);
   }
 
+  @Test
+  void givenAMisspelledCollection_whenARoleIsSet_thenItIsRejected() throws Exception {
+    assertThat(node.owner.call("PUT", "/roles/typo", "{'write':['Bok']}").body())
+        .contains("collection not found", "Bok");
+    assertThat(node.owner.ok("GET", "/roles", "").toString()).doesNotContain("typo");
+  }
+
   private int revoke(String role, String principal) throws Exception {
     return node.owner
         .call("DELETE", "/roles/" + role + "/principals", "{'principal':'" + principal + "'}")

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.api.PublicApi;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.identity.BearerTokens;
 import io.defradb.objects.ObjectStore;
 import io.defradb.objects.TypedCollection;
 import io.defradb.objects.collection.MappedStore;
@@ -28,6 +29,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.function.Function;
@@ -469,7 +471,10 @@ public final class DefraClient implements ObjectStore, AutoCloseable {
       HttpRequest request, HttpResponse.BodyHandler<InputStream> handler)
       throws InterruptedException {
     if (!(settings.bearerToken() instanceof NodeTokens tokens)) {
-      return send(request, settings.bearerToken().get(), handler);
+      return send(
+          request,
+          Objects.requireNonNull(settings.bearerToken().get(), "bearerToken has returned null"),
+          handler);
     }
     String node = tokens.lastNode();
     HttpResponse<InputStream> answer = send(request, tokens.forLastNode(), handler);
@@ -499,7 +504,7 @@ public final class DefraClient implements ObjectStore, AutoCloseable {
         token.isEmpty()
             ? request
             : HttpRequest.newBuilder(request, (name, value) -> true)
-                .header("Authorization", "Bearer " + token)
+                .header("Authorization", BearerTokens.header(token))
                 .build();
     try {
       return client.checked(client.http.send(sent, handler));

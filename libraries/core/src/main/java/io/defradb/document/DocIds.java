@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * such IDs.
  */
 public final class DocIds {
+  /** The smallest DocID, which no document has. */
+  public static final DocId ZERO = new DocId("bae-00000000-0000-0000-0000-000000000000");
+
   private static final long VERSION = 1;
   private static final int VARINT_BYTES_MAX = 10;
   private static final int UUID_CHARS = 36;

@@ -15,8 +15,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates and verifies bearer tokens: JWTs whose subject is the signer's public key. All errors are
- * {@code FORBIDDEN}, with the Go node's messages.
+ * Creates and verifies bearer tokens: JWTs whose subject is the signer's public key. A rejected
+ * token is {@code FORBIDDEN}, with the Go node's messages.
  */
 public final class BearerTokens {
   /** The lifetime of tokens that clients create. */
@@ -49,6 +49,22 @@ public final class BearerTokens {
    */
   public record Verified(
       PublicIdentity identity, @Nullable Instant expires, @Nullable String node) {}
+
+  /**
+   * Returns the value of an {@code Authorization} header. Blanks around the token, such as the line
+   * end of its file, are left out. An HTTP client would quote the token in its own error.
+   *
+   * @throws DefraException INVALID_ARGUMENT if a header cannot have the token
+   */
+  public static String header(String token) {
+    String text = token.strip();
+    if (text.isEmpty() || !text.chars().allMatch(it -> it >= ' ' && it <= '~')) {
+      throw new DefraException(
+          ErrorCode.INVALID_ARGUMENT,
+          "the secret is neither an API key nor a token: it must be one line of ASCII characters");
+    }
+    return "Bearer " + text;
+  }
 
   /**
    * Creates a signed token.

@@ -4,12 +4,14 @@ import io.defradb.dag.Block;
 import io.defradb.db.log.EncodedBlock;
 import io.defradb.db.log.LogEntry;
 import io.defradb.document.DocId;
+import io.defradb.document.DocIds;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -102,6 +104,20 @@ public interface CommitReader {
    * @param to the end, exclusive; {@code null} = the end of the collection
    */
   void scanHeads(CollectionVersion collection, DocId from, @Nullable DocId to, HeadVisitor visitor);
+
+  /** Returns whether a collection has a document, also a deleted one. */
+  default boolean hasDocuments(CollectionVersion collection) {
+    var isFound = new AtomicBoolean();
+    scanHeads(
+        collection,
+        DocIds.ZERO,
+        null,
+        (docId, heads) -> {
+          isFound.set(true);
+          return false;
+        });
+    return isFound.get();
+  }
 
   /**
    * Passes each document for which an encryption key is stored to {@code visitor}, once per key,

@@ -131,18 +131,24 @@ final class LocalDocumentAccess implements DocumentAccess {
     }
     var relationships = new Relationships(store, KEYS, stored, clock);
     var target = new Target(link.resourceName(), docId.text());
-    if (principal.did().equals(relationships.owner(target))) {
+    String owner = relationships.owner(target);
+    if (principal.did().equals(owner)) {
       if (!relationships.isReceived(target)) {
         relationships.removeAll(
             target); // a drop leaves bans behind, and in 0.1.0 all relationships
       }
       return;
     }
-    try {
-      relationships.register(target, principal.did());
-    } catch (DefraException fault) {
-      throw AccessRequests.registrationFailed(link, principal, docId, fault);
+    if (owner != null) {
+      throw new DefraException(
+          ErrorCode.INVALID_ARGUMENT,
+          "object already registered: another identity owns a document with this key or these values",
+          "CreatorID",
+          principal.did(),
+          "DocID",
+          docId.text());
     }
+    relationships.register(target, principal.did());
   }
 
   @Override

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.identity.BearerTokens;
 import io.defradb.json.JsonTrees;
 import io.defradb.schema.CollectionVersion.VectorEmbedding;
 import java.io.IOException;
@@ -137,7 +138,7 @@ public final class HttpEmbedder implements Embedder {
               .header("Content-Type", "application/json")
               .POST(HttpRequest.BodyPublishers.ofString(body.toString()));
       return isOpenAi && apiKey.isFor(base)
-          ? request.header("Authorization", "Bearer " + apiKey.secret()).build()
+          ? request.header("Authorization", BearerTokens.header(apiKey.secret())).build()
           : request.build();
     } catch (IllegalArgumentException e) {
       throw fault("couldn't create request: " + e.getMessage(), e);

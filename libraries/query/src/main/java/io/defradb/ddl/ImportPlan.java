@@ -263,8 +263,7 @@ final class ImportPlan {
       }
     } catch (DefraException missing) {
       throw conflict(
-              "the peer protects this collection: add its policy to this node first, or name other"
-                  + " collections",
+              "the peer protects this collection: add its policy to this node first with `policy add --id`, or name other collections",
               remote.name())
           .with("PolicyID", Objects.requireNonNull(policy).id())
           .with("Cause", missing.text());

@@ -16,7 +16,7 @@ public record Problem(
     Notice cause, String collection, String docId, String field, String commit, String detail) {
   /** The remedy of a {@link Notice#LOST_WRITE}. */
   public static final String LOST_WRITE_REMEDY =
-      "Fetch the document with `p2p document sync` and write again. In a fleet, write a type that only flows up at a hub";
+      "If the lost value is the right one, write it again on a node that has both commits; `p2p document sync` fetches them. In a fleet, write a type that only flows up at a hub";
 
   /** Creates a problem of the connection, which concerns all documents. */
   public static Problem ofConnection(Notice cause, String detail) {

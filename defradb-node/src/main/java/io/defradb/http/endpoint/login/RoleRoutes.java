@@ -7,8 +7,10 @@ import static io.defradb.http.endpoint.login.LoginRoute.object;
 import static io.defradb.http.endpoint.login.LoginRoute.operation;
 import static io.defradb.http.endpoint.login.LoginRoute.writeNames;
 
+import io.defradb.acp.CollectionRights;
 import io.defradb.acp.NodeAccess;
 import io.defradb.acp.Principal;
+import io.defradb.db.Catalog;
 import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -27,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The operations below {@code /api/v0/roles}. */
 record RoleRoutes(Logins logins) {
@@ -70,7 +73,7 @@ record RoleRoutes(Logins logins) {
                 .jsonBody(RIGHTS)
                 .answers(role),
             logins,
-            (call, store, transaction) -> set(call, store)),
+            (call, store, transaction) -> set(call, store, transaction.catalog())),
         new LoginRoute(
             named(Method.DELETE, "", "role_delete", "Delete a role and its grants")
                 .answers(changed),
@@ -122,11 +125,17 @@ record RoleRoutes(Logins logins) {
     return given;
   }
 
-  private JsonWriter set(HttpCall call, LoginStore store) {
+  private JsonWriter set(HttpCall call, LoginStore store, Catalog catalog) {
     JsonMembers body = call.bodyJson(RIGHTS);
     String name = LoginRoute.checkedName(name(call));
-    store.setRole(
-        name, new Role(collections(body.texts("read")), collections(body.texts("write"))));
+    var role = new Role(collections(body.texts("read")), collections(body.texts("write")));
+    Role former = store.role(name); // it may keep the name of a dropped type
+    Stream.concat(role.read().stream(), role.write().stream())
+        .filter(it -> !it.equals(CollectionRights.EVERY))
+        .filter(
+            it -> former == null || !(former.read().contains(it) || former.write().contains(it)))
+        .forEach(catalog::requireByName);
+    store.setRole(name, role);
     return LoginRoute.end(write(new JsonWriter(), name, store, store.holders()), logins, List.of());
   }
 

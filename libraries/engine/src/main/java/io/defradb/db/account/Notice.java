@@ -213,7 +213,7 @@ public enum Notice {
   LOST_WRITE(
       Severity.WARNING,
       End.DAY,
-      "The peer shows the value of a concurrent commit instead of this node's. To overrule it, fetch the document with `p2p document sync` and write again. If its type only flows up, write the value at a hub."),
+      "A write has lost against a concurrent commit on the node that received it. That node reports it, and so does the sender until it has both commits. If the lost value is the right one, write it again on a node that has both; `p2p document sync` fetches them. If its type only flows up, write the value at a hub."),
   LOST_COMMIT(
       Severity.WARNING,
       End.DAY,

@@ -73,6 +73,8 @@ public final class BackupWarnings {
     NOT_UNIQUE(
         "imported documents violate a unique index of %s",
         "Change the stored documents, or drop the index"),
+    NOT_UNIQUE_IN_FILE(
+        "the file's documents violate a unique index of %s. `defradb verify` names them", null),
     ERASED("the import leaves out documents of %s, because they were erased", "Use a later export"),
     STAYS_EVICTED(
         "the import leaves out documents of %s that this node has evicted", "Import at a keeper"),

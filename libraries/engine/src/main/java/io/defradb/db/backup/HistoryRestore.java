@@ -66,6 +66,9 @@ public final class HistoryRestore {
   /** The documents of this part that it has created. */
   private final Set<DocId> assigned = new HashSet<>();
 
+  /** Whether a collection had documents before the restore, by its ID. */
+  private final Map<String, Boolean> hadDocuments = new HashMap<>();
+
   private long bytes;
 
   /** The last block, if it has a secret value. Its key can follow it. */
@@ -309,6 +312,8 @@ public final class HistoryRestore {
       CollectionVersion collection,
       HistoryMark.Unit unit,
       List<Cid> stages) {
+    hadDocuments.computeIfAbsent(
+        collection.collectionId(), id -> transaction.commits().hasDocuments(collection));
     DocId docId = docId(unit.docId());
     if (docId != null && warnings.noteForgotten(transaction, collection, docId)) {
       return List.of();
@@ -375,7 +380,8 @@ public final class HistoryRestore {
               : "a commit's blocks are missing");
     }
     if (!applied.violations().isEmpty()) {
-      warnings.add(Kind.NOT_UNIQUE, collection.name());
+      boolean isMixed = hadDocuments.getOrDefault(collection.collectionId(), true);
+      warnings.add(isMixed ? Kind.NOT_UNIQUE : Kind.NOT_UNIQUE_IN_FILE, collection.name());
     }
     return applied.left();
   }

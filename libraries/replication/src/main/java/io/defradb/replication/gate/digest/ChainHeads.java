@@ -1,6 +1,7 @@
 package io.defradb.replication.gate.digest;
 
 import io.defradb.document.DocId;
+import io.defradb.document.DocIds;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.DocumentHeads;
 import java.util.Comparator;
@@ -15,7 +16,7 @@ import java.util.List;
  */
 public record ChainHeads(DocId docId, List<Cid> heads) {
   /** Identifies a collection's own chain. It sorts before all documents, and no document has it. */
-  public static final DocId COLLECTION = new DocId("bae-00000000-0000-0000-0000-000000000000");
+  public static final DocId COLLECTION = DocIds.ZERO;
 
   public ChainHeads {
     heads =

@@ -283,7 +283,7 @@ public record CommitProblems(
               docId,
               conflict.field(),
               conflict.other(),
-              "the write did not win: the receiving node shows the value of a concurrent commit. "
+              "a write of the sending node did not win: the receiving node shows the value of a concurrent commit. "
                   + Problem.LOST_WRITE_REMEDY));
     }
   }

@@ -7,7 +7,6 @@ import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.CheckOptions;
 import io.defradb.replication.Sharing;
-import io.defradb.replication.gate.digest.ChainHeads;
 import io.defradb.replication.job.reconcile.Answer;
 import io.defradb.replication.job.reconcile.Occasion;
 import io.defradb.replication.job.reconcile.Question;
@@ -23,7 +22,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,7 +103,7 @@ public final class SelfChecks implements ConnectionListener {
     Expectation flow = Expectation.ofFlow(context.rules(), peer, collection);
     String filter = progress.filters().get(collection.collectionId());
     if (flow.isFlow() && flow.sent().isEmpty() && flow.received().isEmpty()) {
-      return hasDocuments(transaction, collection)
+      return transaction.commits().hasDocuments(collection)
               || PeerChecks.hasUnreturned(transaction, collection)
           ? flow
           : null;
@@ -119,21 +117,6 @@ public final class SelfChecks implements ConnectionListener {
     return filter != null && (hasEvicted || !filter.equals(Sharing.UNFILTERED))
         ? new Expectation(Expectation.Basis.REPLICATOR, filter, "")
         : null;
-  }
-
-  private static boolean hasDocuments(Transaction transaction, CollectionVersion collection) {
-    var isFound = new AtomicBoolean();
-    transaction
-        .commits()
-        .scanHeads(
-            collection,
-            ChainHeads.COLLECTION,
-            null,
-            (docId, heads) -> {
-              isFound.set(true);
-              return false;
-            });
-    return isFound.get();
   }
 
   /** Runs the checks one after the other, also after a failure. */
