@@ -208,6 +208,7 @@ class ClosedNetworkTest {
         var nginx = nginx(hub);
         var squid = squid(site)) {
       device.moveTo(site);
+      device.environment.put("DEFRA_API_ALLOW_ANONYMOUS", "true"); // the test calls from outside
       hub.start("--no-mdns", "--peers-on-api");
       String yaml =
           "{name: plants, hubs: [{name: hub, address: '%s'}], schema: 'type Note { text: String }'}"
@@ -249,7 +250,7 @@ class ClosedNetworkTest {
     try (var hub = new NodeProcess(NodeProgram.CURRENT, folder.resolve("hub"));
         var nginx = nginx(hub);
         var squid = squid()) {
-      hub.start("--no-p2p");
+      hub.start("--no-p2p", "--trusted-proxies", "127.0.0.1");
       hub.addSchema("type Note { text: String }");
       assertThat(command("s3cret")).contains("\"Note\": []");
       assertThat(command("wrong")).contains("rejects the user or the password (status 407)");
@@ -271,15 +272,21 @@ class ClosedNetworkTest {
                 url,
                 "{Note{text}}"));
     builder.redirectErrorStream(true).environment().putAll(environment(password));
+    builder.environment().put("DEFRA_TOKEN", hubKey());
     return new String(builder.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
   }
 
-  private DefraClient client(String password) {
+  private String hubKey() throws IOException {
+    return Files.readString(folder.resolve("hub/admin.key"));
+  }
+
+  private DefraClient client(String password) throws IOException {
+    String key = hubKey();
     Duration timeout = Duration.ofSeconds(30);
     return new DefraClient(
         new ClientSettings(
             URI.create(url),
-            () -> "",
+            () -> key,
             timeout,
             timeout,
             TrustedCertificates.read(authority),
