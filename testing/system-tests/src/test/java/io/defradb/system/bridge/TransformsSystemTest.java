@@ -88,9 +88,10 @@ class TransformsSystemTest {
             .getBytes(StandardCharsets.UTF_8));
 
     try (Topic events = verified(testCluster.settings.nodeUrl(), collection, Map.of())) {
-      assertThat(events.read(5, PATIENCE))
+      // Each document has the commits of its key, of the counter's default and of its values.
+      assertThat(events.read(6, PATIENCE))
           .extracting(event -> event.value().path("successors").size())
-          .containsExactly(2, 1, 0, 1, 0);
+          .containsExactly(2, 1, 0, 2, 1, 0);
     }
   }
 
