@@ -52,8 +52,10 @@
   </modules>
 
   <properties>
-    <!-- The libraries and connectors run in other people's JVMs, and released programs use Java 17. -->
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
+    <!-- The target of the modules in the connectors' plugins: Kafka supports workers on Java 17, and users do not choose that JVM. -->
+    <connect-plugin.release>17</connect-plugin.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <!-- Seconds for the tests of one module: a thread that hangs in native code heeds no test's own limit. -->

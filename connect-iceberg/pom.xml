@@ -12,6 +12,7 @@
   <description>Kafka Connect sink: change events become Iceberg tables that equal the collections.</description>
 
   <properties>
+    <maven.compiler.release>${connect-plugin.release}</maven.compiler.release>
     <plugin.name>defradb-kafka-connect-iceberg-${project.version}</plugin.name>
   </properties>
 

@@ -12,6 +12,7 @@
   <description>Kafka Connect sink: records become mutations of documents.</description>
 
   <properties>
+    <maven.compiler.release>${connect-plugin.release}</maven.compiler.release>
     <plugin.name>defradb-kafka-connect-sink-${project.version}</plugin.name>
   </properties>
 

@@ -12,6 +12,7 @@
   <description>Kafka Connect source: a node's commits become change events.</description>
 
   <properties>
+    <maven.compiler.release>${connect-plugin.release}</maven.compiler.release>
     <plugin.name>defradb-kafka-connect-source-${project.version}</plugin.name>
   </properties>
 

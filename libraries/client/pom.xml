@@ -13,6 +13,7 @@
   <description>A typed client of a node's HTTP API.</description>
 
   <properties>
+    <maven.compiler.release>${connect-plugin.release}</maven.compiler.release>
     <module.name>defradb.client</module.name>
   </properties>
 

@@ -12,6 +12,10 @@
   <name>DefraDB rules for consumers</name>
   <description>The rules that all writers behind the source connector's topics share: sweeps, lost records and encodings.</description>
 
+  <properties>
+    <maven.compiler.release>${connect-plugin.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

@@ -12,6 +12,10 @@
   <name>DefraDB connector settings</name>
   <description>What source and sink are told in the same way: where their node or their hubs are, and as whom they ask.</description>
 
+  <properties>
+    <maven.compiler.release>${connect-plugin.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.defradb</groupId>

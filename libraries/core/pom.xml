@@ -13,6 +13,7 @@
   <description>What bytes mean, without I/O: CIDs, CBOR, documents, blocks, identities.</description>
 
   <properties>
+    <maven.compiler.release>${connect-plugin.release}</maven.compiler.release>
     <module.name>defradb.core</module.name>
   </properties>
 

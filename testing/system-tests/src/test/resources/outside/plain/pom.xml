@@ -4,7 +4,7 @@
   <artifactId>application</artifactId>
   <version>1</version>
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
   </properties>
   <repositories>
     <repository><id>defradb</id><url>file://${defradb.repo}</url></repository>
