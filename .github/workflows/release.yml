@@ -76,8 +76,9 @@ jobs:
             -Dtest=ContainerImageTest -Dsurefire.failIfNoSpecifiedTests=false
       - uses: actions/upload-artifact@v6
         with:
-          name: ${{ matrix.machine }}
+          name: release-${{ matrix.machine }}
           path: tools/distribution/target/packages/*
+          overwrite: true
 
   libraries:
     needs: [test, long]
@@ -92,8 +93,9 @@ jobs:
       - run: make libraries
       - uses: actions/upload-artifact@v6
         with:
-          name: libraries
+          name: release-libraries
           path: tools/distribution/target/packages/*
+          overwrite: true
 
   release:
     needs: [packages, libraries]
@@ -101,6 +103,7 @@ jobs:
     steps:
       - uses: actions/download-artifact@v7
         with:
+          pattern: release-* # a failed attempt of this run has also uploaded test reports
           path: packages
           merge-multiple: true
       - run: |
@@ -117,6 +120,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/download-artifact@v7
         with:
+          pattern: release-*
           path: packages
           merge-multiple: true
       - run: |

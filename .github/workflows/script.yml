@@ -34,6 +34,7 @@ jobs:
         uses: actions/upload-artifact@v6
         with:
           name: reports-of-${{ inputs.part }}
+          overwrite: true # a job that is run again may fail again
           include-hidden-files: true
           path: |
             .ci/reports

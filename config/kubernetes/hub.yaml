@@ -70,6 +70,7 @@ apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:
   name: defradb-hub
+  annotations: {nginx.org/websocket-services: defradb-hub} # for F5's NGINX controller
 spec:
   ingressClassName: nginx # the class of your controller
   tls:

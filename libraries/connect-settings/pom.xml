@@ -20,6 +20,13 @@
     <dependency>
       <groupId>io.defradb</groupId>
       <artifactId>defradb-client</artifactId>
+      <exclusions>
+        <exclusion>
+          <!-- It needs Java 25. The connectors use NodeClient, which works without it. -->
+          <groupId>io.defradb</groupId>
+          <artifactId>defradb-objects</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>

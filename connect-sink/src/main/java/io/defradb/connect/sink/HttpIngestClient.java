@@ -1,7 +1,7 @@
 package io.defradb.connect.sink;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.defradb.client.DefraClient;
+import io.defradb.client.NodeClient;
 import io.defradb.client.NodeRefusal;
 import io.defradb.connect.sink.settings.SinkSettings;
 import io.defradb.connect.sink.write.Batch;
@@ -32,12 +32,12 @@ final class HttpIngestClient implements IngestClient {
   private static final int CHANGES = 10_000;
   private static final int CHANGE_PAGES_MAX = 100;
 
-  private final DefraClient client;
+  private final NodeClient client;
   private final BatchJson complete;
   private final BatchJson basic;
   private final AtomicBoolean isOlderNodeLogged = new AtomicBoolean();
 
-  HttpIngestClient(SinkSettings settings, DefraClient client) {
+  HttpIngestClient(SinkSettings settings, NodeClient client) {
     this.client = client;
     this.complete = new BatchJson(settings, true);
     this.basic = new BatchJson(settings, false);

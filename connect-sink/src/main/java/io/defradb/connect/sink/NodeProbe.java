@@ -1,6 +1,6 @@
 package io.defradb.connect.sink;
 
-import io.defradb.client.DefraClient;
+import io.defradb.client.NodeClient;
 import io.defradb.connect.hubs.Hub;
 import io.defradb.connect.hubs.HubGroup;
 import io.defradb.connect.hubs.ReplicationCheck;
@@ -38,7 +38,7 @@ final class NodeProbe {
     try {
       List<Hub> hubs =
           settings.node().hasHubs() ? new HubGroup(settings.node()).probeAll() : List.of();
-      DefraClient client =
+      NodeClient client =
           hubs.isEmpty() ? settings.node().client(Clock.systemUTC()) : hubs.get(0).client();
       client.requireFeed();
       Set<String> collections = collections(config, settings, given);

@@ -1,6 +1,6 @@
 package io.defradb.connect.source;
 
-import io.defradb.client.DefraClient;
+import io.defradb.client.NodeClient;
 import io.defradb.connect.source.offset.Lineage;
 import io.defradb.connect.source.offset.Revision;
 import io.defradb.connect.source.offset.SourceOffset;
@@ -103,7 +103,7 @@ final class CollectionMonitor {
    *
    * @return whether snapshots were added
    */
-  boolean check(DefraClient client) throws InterruptedException {
+  boolean check(NodeClient client) throws InterruptedException {
     dueAt = System.nanoTime() + INTERVAL.toNanos();
     if (feed.collections().isEmpty()) {
       return false;
@@ -132,7 +132,7 @@ final class CollectionMonitor {
     return feed.stateOf(partition).revision().removals();
   }
 
-  private boolean repeatSnapshots(DefraClient client) throws InterruptedException {
+  private boolean repeatSnapshots(NodeClient client) throws InterruptedException {
     Map<SourcePartition, SourceOffset.Streaming> positions = streams.streamed();
     Map<SourcePartition, SourceOffset.Streaming> due = new HashMap<>();
     positions.forEach((partition, at) -> {

@@ -1,7 +1,7 @@
 package io.defradb.connect.source;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.defradb.client.DefraClient;
+import io.defradb.client.NodeClient;
 import io.defradb.connect.source.record.CollectionDescription;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 final class CollectionVersionCache {
   private static final int VERSIONS_MAX = 10_000;
 
-  private final Supplier<DefraClient> client;
+  private final Supplier<NodeClient> client;
   private final Map<String, CollectionDescription> known = new HashMap<>();
 
-  CollectionVersionCache(Supplier<DefraClient> client) {
+  CollectionVersionCache(Supplier<NodeClient> client) {
     this.client = client;
   }
 

@@ -1,7 +1,7 @@
 package io.defradb.connect.source;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.defradb.client.DefraClient;
+import io.defradb.client.NodeClient;
 import io.defradb.connect.hubs.Hub;
 import io.defradb.connect.hubs.HubGroup;
 import io.defradb.connect.settings.OutageLog;
@@ -35,7 +35,7 @@ final class CollectionWatch implements AutoCloseable {
   /** The time for which tasks keep a dropped collection, so that they can report the drop. */
   private static final Duration DROP_GRACE = Duration.ofSeconds(45);
 
-  private final List<DefraClient> clients;
+  private final List<NodeClient> clients;
   private final SourceSettings settings;
   private final CollectionSelector choice;
   private final Duration every;
@@ -92,7 +92,7 @@ final class CollectionWatch implements AutoCloseable {
 
   /** Lets the tasks report the drops that have happened while the connector was stopped. */
   private void readDrops() throws InterruptedException {
-    String path = "/changes/info?connector=" + DefraClient.encode(settings.name());
+    String path = "/changes/info?connector=" + NodeClient.encode(settings.name());
     for (JsonNode dropped : get(path).path("dropped")) {
       String name = dropped.asText();
       if (!choice.has(name)) {
@@ -128,7 +128,7 @@ final class CollectionWatch implements AutoCloseable {
 
   /** Returns the response of the first hub that responds. */
   private JsonNode get(String path) throws InterruptedException {
-    for (DefraClient client : clients.subList(0, clients.size() - 1)) {
+    for (NodeClient client : clients.subList(0, clients.size() - 1)) {
       try {
         return client.call("GET", path, null);
       } catch (DefraException e) {

@@ -2,7 +2,7 @@ package io.defradb.connect.source;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.api.PublicApi;
-import io.defradb.client.DefraClient;
+import io.defradb.client.NodeClient;
 import io.defradb.connect.hubs.Hub;
 import io.defradb.connect.hubs.HubGroup;
 import io.defradb.connect.hubs.ReplicationCheck;
@@ -191,7 +191,7 @@ public final class DefraSourceConnector extends SourceConnector {
       if (hubs.isEmpty() && !settings.otherGroups().isEmpty()) { // a frozen group delays little
         new HubGroup(settings.node()).all().get(0).probes().requireFeed();
       }
-      DefraClient client =
+      NodeClient client =
           hubs.isEmpty() ? settings.node().client(Clock.systemUTC()) : hubs.get(0).client();
       client.requireFeed();
       String key = HubGroups.urlKey(settings.group());
@@ -259,13 +259,13 @@ public final class DefraSourceConnector extends SourceConnector {
    * Checks a filter by a request to the node, which alone knows the filters that its collections
    * support.
    */
-  private static void checkFilter(Config config, DefraClient client, String key, String filter)
+  private static void checkFilter(Config config, NodeClient client, String key, String filter)
       throws InterruptedException {
     if (filter.isEmpty()) {
       return;
     }
     try {
-      client.call("GET", "/changes?since=now&filter=" + DefraClient.encode(filter), null);
+      client.call("GET", "/changes?since=now&filter=" + NodeClient.encode(filter), null);
     } catch (DefraException e) {
       if (e.code().category() != ErrorCode.Category.INVALID) {
         throw e;

@@ -3,7 +3,7 @@ package io.defradb.connect.source;
 import com.fasterxml.jackson.core.JsonParser;
 import io.defradb.client.Change;
 import io.defradb.client.ChangeQuery;
-import io.defradb.client.DefraClient;
+import io.defradb.client.NodeClient;
 import io.defradb.connect.source.offset.SourceOffset;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -29,8 +29,7 @@ final class FeedContinuityCheck {
    *
    * @throws DefraException FEED_GONE if its number belongs to another entry
    */
-  static void requireSame(
-      DefraClient client, ResumePlan.Feed feed, Collection<SourceOffset> offsets)
+  static void requireSame(NodeClient client, ResumePlan.Feed feed, Collection<SourceOffset> offsets)
       throws InterruptedException {
     SourceOffset.Seen latest = null;
     for (SourceOffset offset : offsets) {
@@ -60,7 +59,7 @@ final class FeedContinuityCheck {
    * Returns whether the entry is unchanged. An entry that the node does not return counts as
    * unchanged, because its document may be hidden now.
    */
-  private static boolean isSame(SourceOffset.Seen seen, DefraClient client, String feedId)
+  private static boolean isSame(SourceOffset.Seen seen, NodeClient client, String feedId)
       throws InterruptedException {
     var query =
         new ChangeQuery(

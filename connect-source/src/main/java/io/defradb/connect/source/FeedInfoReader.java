@@ -1,7 +1,7 @@
 package io.defradb.connect.source;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.defradb.client.DefraClient;
+import io.defradb.client.NodeClient;
 import io.defradb.connect.source.settings.SourceSettings;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -21,19 +21,19 @@ final class FeedInfoReader {
     this.settings = settings;
   }
 
-  ResumePlan.Feed read(DefraClient client) throws InterruptedException {
+  ResumePlan.Feed read(NodeClient client) throws InterruptedException {
     return read(client, settings.collections());
   }
 
-  ResumePlan.Feed read(DefraClient client, List<String> names) throws InterruptedException {
+  ResumePlan.Feed read(NodeClient client, List<String> names) throws InterruptedException {
     JsonNode info =
         client.call(
             "GET",
             "/changes/info?connector="
-                + DefraClient.encode(settings.name())
+                + NodeClient.encode(settings.name())
                 + (names.isEmpty()
                     ? ""
-                    : "&collections=" + DefraClient.encode(String.join(",", names))),
+                    : "&collections=" + NodeClient.encode(String.join(",", names))),
             null);
     Map<String, CollectionState> collections = new HashMap<>();
     for (Map.Entry<String, JsonNode> described : info.path("collections").properties()) {

@@ -3,7 +3,7 @@ package io.defradb.connect.source;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.defradb.client.DefraClient;
+import io.defradb.client.NodeClient;
 import io.defradb.connect.source.offset.SourceOffset;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -33,14 +33,14 @@ final class FeedRetention {
   private static final Duration HELD_FOR = Duration.ofDays(7);
 
   private final String consumer;
-  private final DefraClient client;
+  private final NodeClient client;
   private final LongSupplier nanoTime;
   private long dueAt;
 
   /**
    * @param nanoTime clock such as {@link System#nanoTime}
    */
-  FeedRetention(String consumer, DefraClient client, LongSupplier nanoTime) {
+  FeedRetention(String consumer, NodeClient client, LongSupplier nanoTime) {
     this.consumer = consumer;
     this.client = client;
     this.nanoTime = nanoTime;
@@ -88,7 +88,7 @@ final class FeedRetention {
 
   /** Stores a lease with its report, and returns the node's response. */
   static JsonNode register(
-      DefraClient client,
+      NodeClient client,
       String consumer,
       String feedId,
       long seq,
@@ -104,7 +104,7 @@ final class FeedRetention {
     body.set("delivery", delivery);
     return client.call(
         "PUT",
-        "/changes/consumers/" + DefraClient.encode(consumer),
+        "/changes/consumers/" + NodeClient.encode(consumer),
         body.toString().getBytes(StandardCharsets.UTF_8));
   }
 

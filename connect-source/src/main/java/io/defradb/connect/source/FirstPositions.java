@@ -1,6 +1,6 @@
 package io.defradb.connect.source;
 
-import io.defradb.client.DefraClient;
+import io.defradb.client.NodeClient;
 import io.defradb.connect.source.offset.SourceOffset;
 import io.defradb.connect.source.offset.SourcePartition;
 import io.defradb.connect.source.settings.SourceSettings;
@@ -25,7 +25,7 @@ final class FirstPositions {
 
   private final SourceSettings settings;
   private final List<SourcePartition> partitions;
-  private final DefraClient client;
+  private final NodeClient client;
   private final @Nullable HubFailover failover;
   private final DroppedRecords dropped;
   private final PositionMarks marks;
@@ -44,7 +44,7 @@ final class FirstPositions {
   FirstPositions(
       SourceSettings settings,
       List<SourcePartition> partitions,
-      DefraClient client,
+      NodeClient client,
       @Nullable HubFailover failover,
       DroppedRecords dropped) {
     this.settings = settings;
@@ -59,7 +59,7 @@ final class FirstPositions {
   Map<SourcePartition, SourceOffset> addTo(Map<SourcePartition, SourceOffset> inConnect)
       throws InterruptedException {
     refusal = null;
-    for (DefraClient node : failover == null ? List.of(client) : failover.requireResponding()) {
+    for (NodeClient node : failover == null ? List.of(client) : failover.requireResponding()) {
       try {
         marks.read(node);
       } catch (DefraException e) {
@@ -145,7 +145,7 @@ final class FirstPositions {
       return;
     }
     boolean isWritten = false;
-    for (DefraClient node : failover == null ? List.of(client) : failover.responding()) {
+    for (NodeClient node : failover == null ? List.of(client) : failover.responding()) {
       try {
         marks.write(node, unwritten);
         isWritten = true;

@@ -1,6 +1,6 @@
 package io.defradb.connect.source;
 
-import io.defradb.client.DefraClient;
+import io.defradb.client.NodeClient;
 import io.defradb.connect.hubs.CollectionScopes;
 import io.defradb.connect.hubs.Hub;
 import io.defradb.connect.hubs.HubGroup;
@@ -35,7 +35,7 @@ final class HubFailover implements AutoCloseable {
   private static final Duration RELEASE_INTERVAL = Duration.ofMinutes(1);
 
   /** A hub, and the offsets in its feed as far as they can be translated. */
-  record Choice(DefraClient client, Map<SourcePartition, SourceOffset> offsets) {}
+  record Choice(NodeClient client, Map<SourcePartition, SourceOffset> offsets) {}
 
   private final HubGroup hubs;
   private final List<SourcePartition> sourcePartitions;
@@ -188,17 +188,17 @@ final class HubFailover implements AutoCloseable {
   }
 
   /** Returns the clients of the hubs that respond. */
-  List<DefraClient> responding() {
+  List<NodeClient> responding() {
     return hubs.responding().stream().map(Hub::probes).toList();
   }
 
   /** Returns {@link #responding} after each hub was probed. Throws UNAVAILABLE if it is empty. */
-  List<DefraClient> requireResponding() throws InterruptedException {
+  List<NodeClient> requireResponding() throws InterruptedException {
     return hubs.requireResponding().stream().map(Hub::probes).toList();
   }
 
   /** Returns the clients of the other hubs that respond. */
-  List<DefraClient> others() {
+  List<NodeClient> others() {
     return hubs.responding().stream().filter(hub -> !hub.equals(current)).map(Hub::probes).toList();
   }
 
@@ -211,7 +211,7 @@ final class HubFailover implements AutoCloseable {
       return;
     }
     releaseAt = System.nanoTime() + RELEASE_INTERVAL.toNanos();
-    for (DefraClient other : others()) {
+    for (NodeClient other : others()) {
       other.releaseChanges(consumer);
       other.releaseChanges(connector);
     }

@@ -3,7 +3,7 @@ package io.defradb.connect.source;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.defradb.client.DefraClient;
+import io.defradb.client.NodeClient;
 import io.defradb.connect.source.offset.SourcePartition;
 import io.defradb.connect.source.settings.HubGroups;
 import io.defradb.connect.source.settings.SourceSettings;
@@ -69,7 +69,8 @@ final class OffsetReset {
       if (unknown.isEmpty()) {
         return;
       }
-      try (DefraClient client = settings.node().to(url, TIMEOUT).client(Clock.systemUTC())) {
+      try {
+        NodeClient client = settings.node().to(url, TIMEOUT).client(Clock.systemUTC());
         ResumePlan.Feed feed =
             new FeedInfoReader(settings)
                 .read(
@@ -95,8 +96,8 @@ final class OffsetReset {
   private static void removeFirstPositions(SourceSettings settings) throws InterruptedException {
     var marks = new PositionMarks(settings);
     for (URI url : settings.node().urls()) {
-      try (DefraClient client = settings.node().to(url, TIMEOUT).client(Clock.systemUTC())) {
-        marks.reset(client);
+      try {
+        marks.reset(settings.node().to(url, TIMEOUT).client(Clock.systemUTC()));
       } catch (DefraException e) {
         if (e.code().category().isRetryable()) { // a node that refuses marks keeps no positions
           LOG.warn(

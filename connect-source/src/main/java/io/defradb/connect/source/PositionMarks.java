@@ -3,7 +3,7 @@ package io.defradb.connect.source;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.defradb.client.DefraClient;
+import io.defradb.client.NodeClient;
 import io.defradb.connect.source.offset.DerivedFeeds;
 import io.defradb.connect.source.offset.Lineage;
 import io.defradb.connect.source.offset.Revision;
@@ -82,7 +82,7 @@ final class PositionMarks {
   }
 
   /** Merges the marks of a node into the known ones. */
-  void read(DefraClient node) throws InterruptedException {
+  void read(NodeClient node) throws InterruptedException {
     for (Map.Entry<String, JsonNode> mark :
         node.call("GET", path, null).path("marks").properties()) {
       List<String> words = List.of(mark.getKey().split(" ", -1));
@@ -139,7 +139,7 @@ final class PositionMarks {
   }
 
   /** Sends the positions and removals of some partitions to a node. */
-  void write(DefraClient node, Collection<SourcePartition> partitions) throws InterruptedException {
+  void write(NodeClient node, Collection<SourcePartition> partitions) throws InterruptedException {
     List<Map.Entry<String, Long>> marks =
         entries.entrySet().stream()
             .filter(it -> partitions.contains(it.getKey()))
@@ -151,7 +151,7 @@ final class PositionMarks {
   }
 
   /** Removes all positions of the connector at a node. */
-  void reset(DefraClient node) throws InterruptedException {
+  void reset(NodeClient node) throws InterruptedException {
     read(node);
     post(node, List.of(Map.entry(Long.toString(nextVersion()), 0L)));
   }
@@ -174,7 +174,7 @@ final class PositionMarks {
     return entry.facts().isEmpty() ? name : name + " " + String.join(" ", entry.facts());
   }
 
-  private void post(DefraClient node, List<Map.Entry<String, Long>> marks)
+  private void post(NodeClient node, List<Map.Entry<String, Long>> marks)
       throws InterruptedException {
     ObjectNode body = JsonNodeFactory.instance.objectNode();
     body.put("feedId", node.changesInfo().path("feedId").asText());

@@ -1,7 +1,7 @@
 package io.defradb.connect.source;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.defradb.client.DefraClient;
+import io.defradb.client.NodeClient;
 import io.defradb.connect.settings.WorkerFile;
 import io.defradb.connect.source.offset.DerivedFeeds;
 import io.defradb.connect.source.offset.SourceOffset;
@@ -40,7 +40,7 @@ final class ProgressReporter {
 
   ProgressReporter(
       String readerName,
-      DefraClient client,
+      NodeClient client,
       StoredOffsets offsets,
       FirstPositions firstPositions,
       DeliveryProgress delivery,
@@ -58,14 +58,14 @@ final class ProgressReporter {
   }
 
   /** Begins the reports of a new plan, at once and possibly at another hub. */
-  void restart(DefraClient client, DerivedFeeds planned) {
+  void restart(NodeClient client, DerivedFeeds planned) {
     derivedFeeds = planned;
     unsentSeq = UNKNOWN;
     feedRetention = new FeedRetention(readerName, client, System::nanoTime);
   }
 
   /** Reports only the derived IDs, for a task that cannot continue at its offsets. */
-  void reportDerivedFeeds(DefraClient client, ResumePlan.Feed feed, DerivedFeeds next)
+  void reportDerivedFeeds(NodeClient client, ResumePlan.Feed feed, DerivedFeeds next)
       throws InterruptedException {
     restart(client, next);
     ObjectNode report = delivery.report(feed, Map.of());

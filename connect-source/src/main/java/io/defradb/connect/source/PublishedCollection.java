@@ -1,7 +1,7 @@
 package io.defradb.connect.source;
 
 import io.defradb.client.Change;
-import io.defradb.client.DefraClient;
+import io.defradb.client.NodeClient;
 import io.defradb.client.SnapshotQuery;
 import io.defradb.client.SnapshotStream;
 import io.defradb.connect.source.offset.DerivedFeeds;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PublishedCollection {
   private final SourceSettings settings;
-  private final DefraClient client;
+  private final NodeClient client;
   private final String name;
   private final Set<String> lostFeeds;
   private final CollectionVersionCache versions;
@@ -54,7 +54,7 @@ public final class PublishedCollection {
    * @param lostFeeds the feeds that this node replaces, as the operator says
    */
   public PublishedCollection(
-      SourceSettings settings, DefraClient client, String name, Set<String> lostFeeds)
+      SourceSettings settings, NodeClient client, String name, Set<String> lostFeeds)
       throws InterruptedException {
     this.settings = settings;
     this.client = client;

@@ -1,6 +1,6 @@
 package io.defradb.connect.source;
 
-import io.defradb.client.DefraClient;
+import io.defradb.client.NodeClient;
 import io.defradb.connect.settings.WorkerFile;
 import io.defradb.connect.source.metrics.SourceMetrics;
 import io.defradb.connect.source.offset.DerivedFeeds;
@@ -46,8 +46,8 @@ final class ResumePlanner {
   private final DeliveryProgress delivery;
   private final SourceMetrics metrics;
   private final @Nullable HubFailover failover;
-  private final Consumer<DefraClient> onHubChosen;
-  private DefraClient client;
+  private final Consumer<NodeClient> onHubChosen;
+  private NodeClient client;
   private ResumePlan.Feed feed = new ResumePlan.Feed("", 0, 0);
   private ResumePlan.@Nullable Feed firstFeed;
   private DerivedFeeds derivedFeeds = DerivedFeeds.NONE;
@@ -71,14 +71,14 @@ final class ResumePlanner {
   ResumePlanner(
       SourceSettings settings,
       List<SourcePartition> sourcePartitions,
-      DefraClient client,
+      NodeClient client,
       StoredOffsets offsets,
       FirstPositions firstPositions,
       FeedInfoReader infos,
       DeliveryProgress delivery,
       SourceMetrics metrics,
       @Nullable HubFailover failover,
-      Consumer<DefraClient> onHubChosen) {
+      Consumer<NodeClient> onHubChosen) {
     this.settings = settings;
     this.sourcePartitions = sourcePartitions;
     this.client = client;
@@ -276,7 +276,7 @@ final class ResumePlanner {
       throws InterruptedException {
     List<CollectionState> states = new ArrayList<>(feed.collections().values());
     if (failover != null && !resumed.keySet().containsAll(sourcePartitions)) {
-      for (DefraClient other : failover.others()) {
+      for (NodeClient other : failover.others()) {
         states.addAll(infos.read(other).collections().values());
       }
     }

@@ -1,6 +1,6 @@
 package io.defradb.connect.source;
 
-import io.defradb.client.DefraClient;
+import io.defradb.client.NodeClient;
 import io.defradb.connect.source.filter.CollectionFilters;
 import io.defradb.connect.source.metrics.SourceMetrics;
 import io.defradb.connect.source.offset.Revision;
@@ -42,7 +42,7 @@ final class SnapshotStage implements AutoCloseable {
   private static final Duration ACKNOWLEDGEMENT_WAIT = Duration.ofMillis(10);
 
   private final SourceSettings settings;
-  private final Supplier<DefraClient> client;
+  private final Supplier<NodeClient> client;
   private final FeedInfoReader infos;
   private final Supplier<EventMapper> mappers;
   private final RowReader rows;
@@ -58,7 +58,7 @@ final class SnapshotStage implements AutoCloseable {
 
   SnapshotStage(
       SourceSettings settings,
-      Supplier<DefraClient> client,
+      Supplier<NodeClient> client,
       FeedInfoReader infos,
       Supplier<EventMapper> mappers,
       RowReader rows,

@@ -1,6 +1,6 @@
 package io.defradb.connect.source;
 
-import io.defradb.client.DefraClient;
+import io.defradb.client.NodeClient;
 import io.defradb.connect.settings.Version;
 import io.defradb.connect.settings.WorkerFile;
 import io.defradb.connect.source.jmx.BeanNames;
@@ -57,7 +57,7 @@ final class SourceParts implements AutoCloseable {
   private final SourceSettings settings;
   private final CollectionVersionCache versions;
   private final ValueLosses losses;
-  private volatile DefraClient client;
+  private volatile NodeClient client;
 
   SourceParts(
       SourceSettings settings,
@@ -179,13 +179,13 @@ final class SourceParts implements AutoCloseable {
   }
 
   /** Directs all requests to a hub. */
-  private void continueOn(DefraClient hub) {
+  private void continueOn(NodeClient hub) {
     client = hub;
     incremental.continueOn(hub);
   }
 
   /** Returns the client of the node or hub that is being read. */
-  DefraClient client() {
+  NodeClient client() {
     return client;
   }
 

@@ -1,7 +1,7 @@
 package io.defradb.connect.source;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.defradb.client.DefraClient;
+import io.defradb.client.NodeClient;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.time.Instant;
@@ -12,7 +12,7 @@ import org.apache.kafka.connect.errors.ConnectException;
  * Finds the position in a node's feed at which a time begins, by a binary search over the times at
  * which the node has applied the changes of some collections.
  */
-record StartTime(DefraClient client, List<String> collections, Instant time) {
+record StartTime(NodeClient client, List<String> collections, Instant time) {
   /**
    * Returns the sequence number before the first change that was applied at the time or later.
    *
@@ -59,7 +59,7 @@ record StartTime(DefraClient client, List<String> collections, Instant time) {
   private JsonNode firstAfter(String feedId, long seq) throws InterruptedException {
     String query =
         "/changes?limit=1&detail=brief&feedId="
-            + DefraClient.encode(feedId)
+            + NodeClient.encode(feedId)
             + "&collections="
             + String.join(",", collections);
     JsonNode page;

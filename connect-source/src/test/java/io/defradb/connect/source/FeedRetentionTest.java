@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.defradb.client.ClientSettings;
-import io.defradb.client.DefraClient;
+import io.defradb.client.NodeClient;
 import io.defradb.connect.source.offset.SnapshotParts;
 import io.defradb.connect.source.offset.SourceOffset;
 import java.time.Duration;
@@ -23,7 +23,7 @@ class FeedRetentionTest {
     try (FakeNode node = new FakeNode()) {
       var hold =
           new FeedRetention(
-              "reader", new DefraClient(ClientSettings.anonymous(node.url())), nanoTime::get);
+              "reader", new NodeClient(ClientSettings.anonymous(node.url())), nanoTime::get);
 
       store(9, 7);
       renewWhenDue(hold);

@@ -86,16 +86,16 @@ public record ChangeQuery(
   String toQuery() {
     var query = new StringBuilder("?since=").append(since).append("&limit=").append(limit);
     if (!sinceTime.isEmpty()) {
-      query.append("&sinceTime=").append(DefraClient.encode(sinceTime));
+      query.append("&sinceTime=").append(NodeClient.encode(sinceTime));
     }
     if (!patience.isZero()) {
       query.append("&feed=longpoll&timeout=").append(patience.toMillis());
     }
     if (!feedId.isEmpty()) {
-      query.append("&feedId=").append(DefraClient.encode(feedId));
+      query.append("&feedId=").append(NodeClient.encode(feedId));
     }
     if (!collections.isEmpty()) {
-      query.append("&collections=").append(DefraClient.encode(String.join(",", collections)));
+      query.append("&collections=").append(NodeClient.encode(String.join(",", collections)));
     }
     if (shards > 1) {
       query.append("&shard=").append(shard).append('/').append(shards);
@@ -111,7 +111,7 @@ public record ChangeQuery(
     }
     list(query, "include", include);
     if (!filter.isEmpty()) {
-      query.append("&filter=").append(DefraClient.encode(filter));
+      query.append("&filter=").append(NodeClient.encode(filter));
     }
     return query.toString();
   }
@@ -119,7 +119,7 @@ public record ChangeQuery(
   private static void list(StringBuilder query, String name, Set<String> items) {
     if (!items.isEmpty()) {
       String joined = String.join(",", new TreeSet<>(items));
-      query.append('&').append(name).append('=').append(DefraClient.encode(joined));
+      query.append('&').append(name).append('=').append(NodeClient.encode(joined));
     }
   }
 }

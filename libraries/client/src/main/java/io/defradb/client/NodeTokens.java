@@ -72,14 +72,14 @@ public final class NodeTokens implements Supplier<String> {
    * @param anonymous a client of that node without tokens
    */
   public static NodeTokens forNode(
-      URI url, DefraClient anonymous, Identity identity, Duration lifetime, InstantSource clock) {
+      URI url, NodeClient anonymous, Identity identity, Duration lifetime, InstantSource clock) {
     return new NodeTokens(
         identity, audience(url), lifetime, null, clock, () -> nodeIdentity(anonymous));
   }
 
-  private static NodeAnswer nodeIdentity(DefraClient client) {
+  private static NodeAnswer nodeIdentity(NodeClient client) {
     try {
-      return client.exchange("GET", DefraClient.API + IDENTITY_PATH, null);
+      return client.exchange("GET", NodeClient.API + IDENTITY_PATH, null);
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
       throw new DefraException(ErrorCode.UNAVAILABLE, "the request was interrupted", stopped);

@@ -60,14 +60,13 @@ public record SnapshotQuery(
 
   String toQuery() {
     var query =
-        new StringBuilder("?collections=")
-            .append(DefraClient.encode(String.join(",", collections)));
+        new StringBuilder("?collections=").append(NodeClient.encode(String.join(",", collections)));
     if (shards > 1) {
       query.append("&shard=").append(shard).append('/').append(shards);
     }
     if (!afterDocId.isEmpty()) {
-      query.append("&afterCollectionID=").append(DefraClient.encode(afterCollectionId));
-      query.append("&afterDocID=").append(DefraClient.encode(afterDocId));
+      query.append("&afterCollectionID=").append(NodeClient.encode(afterCollectionId));
+      query.append("&afterDocID=").append(NodeClient.encode(afterDocId));
     }
     if (limit > 0) {
       query.append("&limit=").append(limit);
@@ -76,10 +75,10 @@ public record SnapshotQuery(
       query.append("&deletedAfter=").append(deletedAfter);
     }
     if (!filter.isEmpty()) {
-      query.append("&filter=").append(DefraClient.encode(filter));
+      query.append("&filter=").append(NodeClient.encode(filter));
     }
     if (!view.isEmpty()) {
-      query.append("&view=").append(DefraClient.encode(view));
+      query.append("&view=").append(NodeClient.encode(view));
     }
     return query.toString();
   }

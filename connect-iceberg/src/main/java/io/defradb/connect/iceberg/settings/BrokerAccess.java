@@ -1,12 +1,14 @@
 package io.defradb.connect.iceberg.settings;
 
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.kafka.common.utils.Utils;
 
 /**
  * Collects the settings with which a task's own consumer reaches the brokers. The Connect API does
@@ -42,10 +44,15 @@ final class BrokerAccess {
 
   private static Map<String, String> readWorker() {
     Matcher command = WORKER_COMMAND.matcher(System.getProperty("sun.java.command", ""));
-    try {
-      return command.matches()
-          ? Utils.propsToStringMap(Utils.loadProps(command.group(1)))
-          : Map.of();
+    if (!command.matches()) {
+      return Map.of();
+    }
+    try (InputStream file = new FileInputStream(command.group(1))) {
+      var worker = new Properties();
+      worker.load(file);
+      Map<String, String> settings = new HashMap<>();
+      worker.stringPropertyNames().forEach(name -> settings.put(name, worker.getProperty(name)));
+      return settings;
     } catch (IOException unreadable) {
       return Map.of();
     }

@@ -2,7 +2,6 @@ package io.defradb.connect.source.record;
 
 import java.util.Date;
 import java.util.List;
-import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
@@ -53,13 +52,15 @@ final class JsonSize {
   }
 
   private static long escaped(String text) {
-    long bytes = Utils.utf8Length(text);
+    long bytes = text.length();
     for (int i = 0; i < text.length(); i++) {
       char letter = text.charAt(i);
       if (letter == '"' || letter == '\\') {
         bytes++;
       } else if (letter < ' ') {
         bytes += "\b\t\n\f\r".indexOf(letter) >= 0 ? 1 : 5;
+      } else if (letter >= 0x80) {
+        bytes += letter < 0x800 || Character.isSurrogate(letter) ? 1 : 2; // UTF-8
       }
     }
     return bytes;

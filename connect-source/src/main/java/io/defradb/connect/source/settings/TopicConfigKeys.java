@@ -21,7 +21,6 @@ import org.apache.kafka.common.config.ConfigDef.Type;
 import org.apache.kafka.common.config.ConfigDef.Validator;
 import org.apache.kafka.common.config.ConfigDef.Width;
 import org.apache.kafka.common.config.ConfigException;
-import org.apache.kafka.common.utils.Utils;
 
 /**
  * Defines the Kafka source connector's settings for the names of its topics, and for enabling
@@ -195,13 +194,22 @@ final class TopicConfigKeys {
 
   /** Creates the strategy. Throws {@code ConfigException} if it rejects the settings. */
   static TopicNamingStrategy strategy(AbstractConfig config) {
-    TopicNamingStrategy strategy =
-        Utils.newInstance(config.getClass(STRATEGY), TopicNamingStrategy.class);
+    TopicNamingStrategy strategy = create(config.getClass(STRATEGY));
     Map<String, Object> settings = new HashMap<>(config.originals());
     settings.putAll(strategy.config().parse(config.originals()));
     settings.putAll(config.values());
     strategy.configure(settings);
     return strategy;
+  }
+
+  private static TopicNamingStrategy create(Class<?> type) {
+    try {
+      return type.asSubclass(TopicNamingStrategy.class).getDeclaredConstructor().newInstance();
+    } catch (NoSuchMethodException e) {
+      throw new KafkaException(type.getName() + " has no constructor without arguments", e);
+    } catch (ReflectiveOperationException e) {
+      throw new KafkaException(type.getName() + " cannot be instantiated", e);
+    }
   }
 
   /** Returns the selected strategy's own settings; none if it cannot be created. */
@@ -211,7 +219,7 @@ final class TopicConfigKeys {
           given.getOrDefault(STRATEGY, CollectionTopicNamingStrategy.class.getName()).strip();
       Object type = ConfigDef.parseType(STRATEGY, chosen, Type.CLASS);
       checkStrategy(STRATEGY, type);
-      return Utils.newInstance((Class<?>) type, TopicNamingStrategy.class).config();
+      return create((Class<?>) type).config();
     } catch (KafkaException e) {
       return new ConfigDef(); // the error is reported at the strategy's setting
     }

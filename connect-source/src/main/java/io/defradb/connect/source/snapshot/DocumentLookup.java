@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.client.Change;
-import io.defradb.client.DefraClient;
 import io.defradb.client.ImageReader;
+import io.defradb.client.NodeClient;
 import io.defradb.client.NodeRefusal;
 import io.defradb.client.SnapshotQuery;
 import io.defradb.client.SnapshotStream;
@@ -28,7 +28,7 @@ public final class DocumentLookup {
 
   private static final String DOC_ID_PREFIX = "bae-";
 
-  private final DefraClient client;
+  private final NodeClient client;
   private final String collection;
   private final ChangeFilter filter;
 
@@ -76,7 +76,7 @@ public final class DocumentLookup {
    */
   public record Read(@Nullable Change<Struct> document, String feedId, long asOf) {}
 
-  public DocumentLookup(DefraClient client, String collection, ChangeFilter filter) {
+  public DocumentLookup(NodeClient client, String collection, ChangeFilter filter) {
     this.client = client;
     this.collection = collection;
     this.filter = filter;
@@ -107,10 +107,10 @@ public final class DocumentLookup {
 
   /** Passes on the DocIDs of the evicted documents that have a marker and pass the DocID lists. */
   public void listEvicted(Consumer<String> docIds) throws InterruptedException {
-    String path = "/changes/evicted?collection=" + DefraClient.encode(collection) + "&from=";
+    String path = "/changes/evicted?collection=" + NodeClient.encode(collection) + "&from=";
     String next = "";
     do {
-      JsonNode page = request("GET", path + DefraClient.encode(next), null);
+      JsonNode page = request("GET", path + NodeClient.encode(next), null);
       for (JsonNode docId : page.path("docIDs")) {
         if (filter.hasDocument(docId.asText())) {
           docIds.accept(docId.asText());

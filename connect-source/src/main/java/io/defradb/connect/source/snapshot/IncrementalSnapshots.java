@@ -2,7 +2,7 @@ package io.defradb.connect.source.snapshot;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.client.Change;
-import io.defradb.client.DefraClient;
+import io.defradb.client.NodeClient;
 import io.defradb.client.SnapshotQuery;
 import io.defradb.client.SnapshotStream;
 import io.defradb.connect.source.filter.CollectionFilters;
@@ -59,7 +59,7 @@ public final class IncrementalSnapshots {
       Map<String, Change<Struct>> documents) {}
 
   private final SourceSettings settings;
-  private DefraClient client;
+  private NodeClient client;
   private final EventMapper mapper;
   private final RowReader rows;
   private final MovedDocuments moved;
@@ -70,7 +70,7 @@ public final class IncrementalSnapshots {
 
   public IncrementalSnapshots(
       SourceSettings settings,
-      DefraClient client,
+      NodeClient client,
       EventMapper mapper,
       RowReader rows,
       SnapshotProgress snapshotProgress) {
@@ -147,7 +147,7 @@ public final class IncrementalSnapshots {
   }
 
   /** Continues on another hub. The chunk that was read from the former one is read again. */
-  public void continueOn(DefraClient hub) {
+  public void continueOn(NodeClient hub) {
     client = hub;
     readAgain();
   }

@@ -1,7 +1,7 @@
 package io.defradb.connect.source.snapshot;
 
 import io.defradb.client.Change;
-import io.defradb.client.DefraClient;
+import io.defradb.client.NodeClient;
 import io.defradb.connect.source.offset.SourceOffset;
 import io.defradb.connect.source.offset.SourcePartition;
 import io.defradb.connect.source.record.EventMapper;
@@ -40,7 +40,7 @@ public final class ResentDocuments {
   private static final int CHUNK_MAX = 100;
 
   private final SourceSettings settings;
-  private final Supplier<DefraClient> client;
+  private final Supplier<NodeClient> client;
   private final EventMapper mapper;
   private final RowReader rows;
 
@@ -55,7 +55,7 @@ public final class ResentDocuments {
   private record Chunk(SourcePartition partition, List<String> docIds, Map<String, Event> events) {}
 
   public ResentDocuments(
-      SourceSettings settings, Supplier<DefraClient> client, EventMapper mapper, RowReader rows) {
+      SourceSettings settings, Supplier<NodeClient> client, EventMapper mapper, RowReader rows) {
     this.settings = settings;
     this.client = client;
     this.mapper = mapper;

@@ -1,7 +1,7 @@
 package io.defradb.connect.source.snapshot;
 
 import io.defradb.client.Change;
-import io.defradb.client.DefraClient;
+import io.defradb.client.NodeClient;
 import io.defradb.client.SnapshotQuery;
 import io.defradb.client.SnapshotStream;
 import io.defradb.connect.source.offset.Lineage;
@@ -37,7 +37,7 @@ public final class SnapshotLines {
   private static final int SORTED_MAX = 10_000;
   private static final long SORTED_BYTES_MAX = 16 << 20;
 
-  private final DefraClient client;
+  private final NodeClient client;
   private final MeasuredRows rows;
   private final ValueLosses losses;
   private final SourceSettings settings;
@@ -51,10 +51,7 @@ public final class SnapshotLines {
   private Supplier<@Nullable Change<Struct>> current = () -> null;
 
   public SnapshotLines(
-      DefraClient client,
-      RowReader rows,
-      SourceSettings settings,
-      SourcePartition sourcePartition) {
+      NodeClient client, RowReader rows, SourceSettings settings, SourcePartition sourcePartition) {
     this.client = client;
     this.rows = new MeasuredRows(rows);
     this.losses = rows.losses();

@@ -3,8 +3,8 @@ package io.defradb.connect.source.stream;
 import com.fasterxml.jackson.core.JsonParser;
 import io.defradb.client.ChangePage;
 import io.defradb.client.ChangeQuery;
-import io.defradb.client.DefraClient;
 import io.defradb.client.ImageReader;
+import io.defradb.client.NodeClient;
 import io.defradb.connect.source.metrics.QueueMetrics;
 import io.defradb.connect.source.metrics.SourceMetrics;
 import io.defradb.connect.source.metrics.StreamingMetrics;
@@ -51,7 +51,7 @@ final class FeedReader implements AutoCloseable {
     }
   }
 
-  private final DefraClient client;
+  private final NodeClient client;
   private final ReadLimits limits;
   private final long pageBytes;
   private final RowReader rows;
@@ -65,7 +65,7 @@ final class FeedReader implements AutoCloseable {
 
   FeedReader(
       String name,
-      DefraClient client,
+      NodeClient client,
       RowReader rows,
       ReadLimits limits,
       PageArrivalSignal pageArrivalSignal,

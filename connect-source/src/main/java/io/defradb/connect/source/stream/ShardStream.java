@@ -2,7 +2,7 @@ package io.defradb.connect.source.stream;
 
 import io.defradb.client.Change;
 import io.defradb.client.ChangePage;
-import io.defradb.client.DefraClient;
+import io.defradb.client.NodeClient;
 import io.defradb.connect.source.metrics.SourceMetrics;
 import io.defradb.connect.source.metrics.StreamingMetrics;
 import io.defradb.connect.source.offset.SourceOffset;
@@ -63,7 +63,7 @@ public final class ShardStream implements AutoCloseable {
    */
   public ShardStream(
       SourceSettings settings,
-      DefraClient client,
+      NodeClient client,
       EventMapper mapper,
       RowReader rows,
       AuxiliaryEvents auxiliaryEvents,

@@ -1,6 +1,7 @@
 package io.defradb.connect.source.topic;
 
-import org.apache.kafka.common.cache.LRUCache;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +12,8 @@ public final class UsedTopics {
   private static final int NAMES_MAX = 10_000;
   private static final int SHOWN_MAX = 80;
 
-  private final LRUCache<String, String> names = new LRUCache<>(NAMES_MAX);
+  /** The names by their collision keys, with the least recently used name first. */
+  private final Map<String, String> names = new LinkedHashMap<>(16, 0.75f, true);
 
   /**
    * Returns why Kafka rejects a topic name, in the format of {@link TopicNames#fault}, or null. A
@@ -25,6 +27,9 @@ public final class UsedTopics {
     String key = TopicNames.collisionKey(name);
     String used = names.get(key);
     if (used == null) {
+      if (names.size() == NAMES_MAX) {
+        names.remove(names.keySet().iterator().next());
+      }
       names.put(key, name);
       return null;
     }

@@ -6,11 +6,11 @@ import io.defradb.connect.settings.Version;
 import io.defradb.connect.source.record.EventMapper;
 import io.defradb.connect.source.record.OriginHeader;
 import io.defradb.connect.source.record.SnapshotMarkers;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.apache.kafka.common.cache.LRUCache;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
@@ -94,7 +94,7 @@ public final class ExtractNewDocumentState<R extends ConnectRecord<R>>
     refuse("drop.fields.keep.schema.compatible", "the source's field.exclude.list");
   }
 
-  private final LRUCache<Schema, Schema> schemas = new LRUCache<>(SCHEMAS_MAX);
+  private final Map<Schema, Schema> schemas = new HashMap<>();
   private String deletes = "tombstone";
   private List<AddedMember> fields = List.of();
   private List<AddedMember> headers = List.of();
@@ -178,6 +178,9 @@ public final class ExtractNewDocumentState<R extends ConnectRecord<R>>
   private Struct document(Struct row, Struct envelope, boolean isDelete) {
     Schema schema = schemas.get(envelope.schema());
     if (schema == null) {
+      if (schemas.size() == SCHEMAS_MAX) {
+        schemas.clear();
+      }
       schema = schema(row.schema(), envelope.schema());
       schemas.put(envelope.schema(), schema);
     }

@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 import com.sun.net.httpserver.HttpServer;
 import io.defradb.client.ChangeQuery;
 import io.defradb.client.ClientSettings;
-import io.defradb.client.DefraClient;
+import io.defradb.client.NodeClient;
 import io.defradb.connect.source.jmx.BeanNames;
 import io.defradb.connect.source.metrics.SourceMetrics;
 import io.defradb.connect.source.record.RowReader;
@@ -94,7 +94,7 @@ class FeedReaderTest {
           call.close();
         });
     String url = "http://127.0.0.1:" + node.getAddress().getPort();
-    var client = new DefraClient(ClientSettings.anonymous(url));
+    var client = new NodeClient(ClientSettings.anonymous(url));
     DefraException refusal = catchThrowableOfType(DefraException.class, client::changesInfo);
     var backoff = new Backoff("a test", new ReadLimits(10, 1 << 20, -1, Duration.ofSeconds(1)));
     assertThat(backoff.failed(refusal)).isEqualTo(Duration.ofSeconds(30));
@@ -218,8 +218,7 @@ class FeedReaderTest {
             "");
     var limits = new ReadLimits(100, 1 << 20, -1, Duration.ofMillis(10));
     var client =
-        new DefraClient(
-            ClientSettings.anonymous("http://127.0.0.1:" + node.getAddress().getPort()));
+        new NodeClient(ClientSettings.anonymous("http://127.0.0.1:" + node.getAddress().getPort()));
     return new FeedReader("hurry", client, rows, limits, pageArrivalSignal, query, metrics);
   }
 }

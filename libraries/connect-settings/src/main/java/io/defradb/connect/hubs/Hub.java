@@ -1,7 +1,7 @@
 package io.defradb.connect.hubs;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.defradb.client.DefraClient;
+import io.defradb.client.NodeClient;
 import io.defradb.connect.settings.NodeConnectionConfig;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -25,8 +25,8 @@ public final class Hub {
   private static final Duration GRACE = Duration.ofSeconds(3);
 
   private final NodeConnectionConfig connection;
-  private final DefraClient client;
-  private final DefraClient probes;
+  private final NodeClient client;
+  private final NodeClient probes;
   private volatile @Nullable State state;
 
   /** The result of the last probe. {@code since} is the time of the first failure in a row. */
@@ -43,12 +43,12 @@ public final class Hub {
   }
 
   /** Returns the client with the connector's timeout. */
-  public DefraClient client() {
+  public NodeClient client() {
     return client;
   }
 
   /** Returns the client for small requests, which waits for a frozen hub only a few seconds. */
-  public DefraClient probes() {
+  public NodeClient probes() {
     return probes;
   }
 
@@ -115,7 +115,7 @@ public final class Hub {
   public Map<String, List<Mark>> marks(String otherFeedId) throws InterruptedException {
     Map<String, List<Mark>> marks = new HashMap<>();
     JsonNode response =
-        probes.call("GET", "/changes/marks/" + DefraClient.encode(otherFeedId), null);
+        probes.call("GET", "/changes/marks/" + NodeClient.encode(otherFeedId), null);
     for (Map.Entry<String, JsonNode> scope : response.path("marks").properties()) {
       List<Mark> history = new ArrayList<>();
       scope

@@ -3,7 +3,7 @@ package io.defradb.connect.hubs;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.defradb.client.DefraClient;
+import io.defradb.client.NodeClient;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.nio.charset.StandardCharsets;
@@ -119,7 +119,7 @@ public final class LogComparison {
             .call(
                 "GET",
                 "/changes?feedId="
-                    + DefraClient.encode(feedId)
+                    + NodeClient.encode(feedId)
                     + "&since="
                     + since
                     + "&limit="
@@ -212,7 +212,7 @@ public final class LogComparison {
     hub.client()
         .call(
             "POST",
-            "/changes/marks/" + DefraClient.encode(otherFeed),
+            "/changes/marks/" + NodeClient.encode(otherFeed),
             body.toString().getBytes(StandardCharsets.UTF_8));
     marks.putAll(added);
   }

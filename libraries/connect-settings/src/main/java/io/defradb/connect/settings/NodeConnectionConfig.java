@@ -2,7 +2,7 @@ package io.defradb.connect.settings;
 
 import io.defradb.client.ClientCertificate;
 import io.defradb.client.ClientSettings;
-import io.defradb.client.DefraClient;
+import io.defradb.client.NodeClient;
 import io.defradb.client.NodeTokens;
 import io.defradb.client.TrustedCertificates;
 import io.defradb.crypto.KeyType;
@@ -127,21 +127,21 @@ public record NodeConnectionConfig(
    *
    * @param clock clock for the start of a token's validity
    */
-  public DefraClient client(InstantSource clock) {
+  public NodeClient client(InstantSource clock) {
     if (login.oidc().isPresent()) {
       return clientWith(login.oidc().get().tokens(null, proxy.orElse(null), clock));
     }
     if (login.apiKey().isPresent()) {
       return clientWith(login.apiKey()::get);
     }
-    DefraClient anonymous = clientWith(() -> "");
+    NodeClient anonymous = clientWith(() -> "");
     return identity.isEmpty()
         ? anonymous
         : clientWith(NodeTokens.forNode(url(), anonymous, identity.get(), tokenLifetime, clock));
   }
 
-  private DefraClient clientWith(Supplier<String> tokens) {
-    return new DefraClient(
+  private NodeClient clientWith(Supplier<String> tokens) {
+    return new NodeClient(
         new ClientSettings(
             url(),
             tokens,

@@ -94,8 +94,7 @@ final class ManualCompaction {
   }
 
   /** Rejects a compaction that would fill the disk, because that stops all writes. */
-  private void requireSpace(RocksDbInstance instance, ColumnRange range)
-      throws RocksDBException, IOException {
+  private void requireSpace(RocksDbInstance instance, ColumnRange range) throws RocksDBException {
     long bytes = 0;
     long entries = 0;
     long deletions = 0;
@@ -105,7 +104,8 @@ final class ManualCompaction {
       deletions += table.getNumDeletions();
     }
     long needed = bytes / Math.max(1, entries) * (entries - deletions);
-    if (needed > Files.getFileStore(directory).getUsableSpace()) {
+    // A FileStore would need a mount point, which a chroot lacks.
+    if (needed > directory.toFile().getUsableSpace()) {
       throw new DefraException(
           ErrorCode.STORAGE_FULL,
           "the disk has too little space to rewrite the store's files",

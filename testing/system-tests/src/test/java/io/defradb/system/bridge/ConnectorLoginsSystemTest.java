@@ -18,7 +18,7 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.defradb.client.DefraClient;
+import io.defradb.client.NodeClient;
 import io.defradb.connect.settings.NodeConnectionConfig;
 import io.defradb.connect.settings.NodeSetting;
 import io.defradb.connect.sink.DefraSinkConnector;
@@ -147,7 +147,7 @@ class ConnectorLoginsSystemTest {
     String url = "https://127.0.0.1:" + place.port();
     Map<NodeSetting, String> access =
         Map.of(NodeSetting.URL, url, NodeSetting.TRUSTED, trusted, NodeSetting.IDENTITY_KEY, OWNER);
-    DefraClient owner =
+    NodeClient owner =
         NodeConnectionConfig.of(it -> access.getOrDefault(it, it.initial()))
             .client(Clock.systemUTC());
     try (OwnNode node =
@@ -243,7 +243,7 @@ class ConnectorLoginsSystemTest {
     LocalNode place = OwnNode.place();
     String url = "https://127.0.0.1:" + place.port();
     Map<NodeSetting, String> access = Map.of(NodeSetting.URL, url, NodeSetting.TRUSTED, trusted);
-    DefraClient client =
+    NodeClient client =
         NodeConnectionConfig.of(it -> access.getOrDefault(it, it.initial()))
             .client(Clock.systemUTC());
     int proxyPort = FreePorts.next();

@@ -1,6 +1,6 @@
 package io.defradb.system.bridge;
 
-import io.defradb.client.DefraClient;
+import io.defradb.client.NodeClient;
 import io.defradb.connect.settings.NodeConnectionConfig;
 import io.defradb.connect.settings.NodeSetting;
 import io.defradb.quickstart.server.LocalNode;
@@ -79,12 +79,12 @@ final class ExtraNode implements AutoCloseable {
     return "/ip4/127.0.0.1/tcp/" + place.p2pPort();
   }
 
-  DefraClient client() {
+  NodeClient client() {
     return client(access);
   }
 
   /** Returns a client with another identity. */
-  DefraClient client(Map<NodeSetting, String> asking) {
+  NodeClient client(Map<NodeSetting, String> asking) {
     return NodeConnectionConfig.of(setting ->
             setting == NodeSetting.URL ? url() : asking.getOrDefault(setting, setting.initial()))
         .client(InstantSource.system());

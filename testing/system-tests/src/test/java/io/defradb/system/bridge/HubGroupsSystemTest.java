@@ -3,7 +3,7 @@ package io.defradb.system.bridge;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.defradb.client.DefraClient;
+import io.defradb.client.NodeClient;
 import io.defradb.connect.sink.DefraSinkConnector;
 import io.defradb.connect.source.DefraSourceConnector;
 import io.defradb.connect.source.transform.OutboxRouter;
@@ -168,7 +168,7 @@ class HubGroupsSystemTest {
     return event.value().at("/source/group").asText();
   }
 
-  private static void create(DefraClient node, String collection, String name)
+  private static void create(NodeClient node, String collection, String name)
       throws InterruptedException {
     node.graphql(
         "mutation { create_" + collection + "(input: {name: \"" + name + "\"}) { _docID } }",

@@ -2,7 +2,7 @@ package io.defradb.system.bridge;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.client.ClientSettings;
-import io.defradb.client.DefraClient;
+import io.defradb.client.NodeClient;
 import io.defradb.quickstart.server.LocalNode;
 import io.defradb.quickstart.server.ManagedProcess;
 import io.defradb.quickstart.server.ServerSettings;
@@ -18,11 +18,11 @@ final class OwnNode implements AutoCloseable {
   private static final Duration START_WAIT = Duration.ofMinutes(3);
 
   final String url;
-  final DefraClient client;
+  final NodeClient client;
   private final ManagedProcess process;
   private final Path identity;
 
-  private OwnNode(String url, DefraClient client, ManagedProcess process, Path identity) {
+  private OwnNode(String url, NodeClient client, ManagedProcess process, Path identity) {
     this.url = url;
     this.client = client;
     this.process = process;
@@ -32,7 +32,7 @@ final class OwnNode implements AutoCloseable {
   /** Starts a node that other nodes can reach. {@code flags} are those of {@code defradb start}. */
   static OwnNode start(TestCluster testCluster, String... flags) throws Exception {
     LocalNode place = place();
-    var client = new DefraClient(ClientSettings.anonymous(place.url()));
+    var client = new NodeClient(ClientSettings.anonymous(place.url()));
     return start(testCluster, place, place.url(), client, flags);
   }
 
@@ -42,7 +42,7 @@ final class OwnNode implements AutoCloseable {
 
   /** Starts a node. {@code client} configures the test's own client. */
   static OwnNode start(
-      TestCluster testCluster, LocalNode place, String url, DefraClient client, String... flags)
+      TestCluster testCluster, LocalNode place, String url, NodeClient client, String... flags)
       throws Exception {
     ServerSettings shared = testCluster.settings;
     ManagedProcess process = new Servers(shared).node(place, true, flags);

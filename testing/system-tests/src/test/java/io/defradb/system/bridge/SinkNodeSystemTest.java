@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.defradb.client.DefraClient;
+import io.defradb.client.NodeClient;
 import io.defradb.connect.settings.NodeSetting;
 import io.defradb.connect.sink.DefraSinkConnector;
 import io.defradb.quickstart.server.QuickstartException;
@@ -277,11 +277,11 @@ class SinkNodeSystemTest {
     testCluster.connect.call("PUT", "/connectors/" + sink + "/resume", "");
   }
 
-  private static JsonNode secrets(DefraClient asking) throws InterruptedException {
+  private static JsonNode secrets(NodeClient asking) throws InterruptedException {
     return asking.graphql("{ Secret { id name } }", Map.of()).path("Secret");
   }
 
-  private static String policy(DefraClient owner) throws InterruptedException {
+  private static String policy(NodeClient owner) throws InterruptedException {
     String text =
         """
         name: secrets

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
-import io.defradb.client.DefraClient;
+import io.defradb.client.NodeClient;
 import io.defradb.connect.settings.NodeConnectionConfig;
 import io.defradb.connect.settings.NodeSetting;
 import io.defradb.connect.sink.DefraSinkConnector;
@@ -99,7 +99,7 @@ class SourceAccessSystemTest {
             KEY,
             NodeSetting.IDENTITY_KEY_TYPE,
             "ed25519");
-    DefraClient client =
+    NodeClient client =
         NodeConnectionConfig.of(setting -> of(access, setting)).client(Clock.systemUTC());
     try (OwnNode node =
         OwnNode.start(
@@ -189,7 +189,7 @@ class SourceAccessSystemTest {
       records.flush();
       assertThat(events.read(4, PATIENCE)).hasSize(4);
       var begun = new AtomicReference<>(Instant.now());
-      DefraClient late =
+      NodeClient late =
           NodeConnectionConfig.of(setting ->
                   setting == NodeSetting.TOKEN_LIFETIME
                       ? String.valueOf(TOKEN_LIFETIME.toMillis())

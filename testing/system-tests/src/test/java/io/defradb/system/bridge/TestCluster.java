@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.defradb.client.ClientSettings;
 import io.defradb.client.DefraClient;
+import io.defradb.client.NodeClient;
 import io.defradb.quickstart.server.ConnectApi;
 import io.defradb.quickstart.server.ManagedProcess;
 import io.defradb.quickstart.server.ServerSettings;
@@ -175,7 +176,7 @@ final class TestCluster {
     return documents(node, collection, fields);
   }
 
-  static JsonNode documents(DefraClient node, String collection, String fields)
+  static JsonNode documents(NodeClient node, String collection, String fields)
       throws InterruptedException {
     return node.graphql("{ " + collection + " { " + fields + " } }", Map.of()).path(collection);
   }

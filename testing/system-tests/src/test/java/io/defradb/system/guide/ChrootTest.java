@@ -1,10 +1,13 @@
 package io.defradb.system.guide;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,6 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Runs a node in a root folder that is no mount point, like one made by debootstrap. */
 @Tag("slow")
 class ChrootTest {
+  private static final ObjectMapper JSON = new ObjectMapper();
+
   /**
    * Runs a command in a new root that shows the machine's folders, except one. The mounts exist
    * only in the namespace of that command.
@@ -34,7 +39,8 @@ class ChrootTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"nothing", "/proc"})
-  void givenAChroot_whenANodeStartsInIt_thenItStoresDocuments(String leftOut) throws Exception {
+  void givenAChroot_whenANodeStartsInIt_thenItStoresAndErasesDocuments(String leftOut)
+      throws Exception {
     try (var user = new Newcomer(home)) {
       assumeTrue(user.type("unshare --mount chroot / true").code() == 0, "no right to chroot");
       Files.writeString(home.resolve("enter"), ENTER);
@@ -50,6 +56,13 @@ class ChrootTest {
       String create = "'mutation { create_User(input: {name: \"Bob\"}) { name } }'";
 
       assertThat(user.succeed("defradb client query " + create + url).out()).contains("\"Bob\"");
+      String erase = "defradb client erase -c User --filter '{name: {_eq: \"Bob\"}}' --yes" + url;
+      String order = JSON.readTree(user.succeed(erase).out()).findValue("order").asText();
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(
+              () -> JSON.readTree(user.succeed("defradb client erase status " + order + url).out()),
+              status -> status.path("complete").asBoolean());
       assertThat(user.stop()).isZero();
       assertThat(home.resolve("root/node-in-chroot/data")).isNotEmptyDirectory();
     }

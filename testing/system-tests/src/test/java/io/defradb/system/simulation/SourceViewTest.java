@@ -2,7 +2,7 @@ package io.defradb.system.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.defradb.client.DefraClient;
+import io.defradb.client.NodeClient;
 import io.defradb.connect.source.settings.SourceSettings;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
@@ -119,7 +119,7 @@ class SourceViewTest extends SourceOnNode {
   void givenAProtectedCollection_whenRightsOrTheIdentityChangeUnseen_thenTheCopyFollows()
       throws InterruptedException {
     String key = "11".repeat(32);
-    DefraClient owner =
+    NodeClient owner =
         SourceSettings.of(settings("topic.prefix=p;defradb.identity.key=" + key))
             .node()
             .client(Clock.systemUTC());
