@@ -35,13 +35,13 @@ public sealed interface ParsedRequest {
 
   /** Returns the request to execute; throws INVALID_REQUEST if there is none. */
   default Request asked() {
-    if (this instanceof Executable executable) {
-      return executable.request();
-    }
-    String text =
-        this instanceof Invalid invalid
-            ? String.join("\n", invalid.messages())
-            : "an introspection query cannot be executed";
-    throw new DefraException(ErrorCode.INVALID_REQUEST, text);
+    return switch (this) {
+      case Executable(Request request) -> request;
+      case Invalid(List<String> messages) ->
+          throw new DefraException(ErrorCode.INVALID_REQUEST, String.join("\n", messages));
+      case IntrospectionResult _ ->
+          throw new DefraException(
+              ErrorCode.INVALID_REQUEST, "an introspection query cannot be executed");
+    };
   }
 }

@@ -80,18 +80,18 @@ public final class MutationRunner {
   /** Changes the documents, and returns those that it has created, updated or deleted. */
   public DocIdList apply(RootPlan.Change change) {
     principal.rights().requireWrite(change.collection().name());
-    Mutation mutation = change.mutation();
-    if (mutation instanceof Mutation.Create create) {
-      return create(change, create);
-    }
-    if (mutation instanceof Mutation.Update update) {
-      requireNotEvicted(change, update.docIds());
-      return update(change, update);
-    }
-    if (mutation instanceof Mutation.Delete delete) {
-      requireNotEvicted(change, delete.docIds());
-    }
-    return mutation instanceof Mutation.Upsert upsert ? upsert(change, upsert) : delete(change);
+    return switch (change.mutation()) {
+      case Mutation.Create create -> create(change, create);
+      case Mutation.Upsert upsert -> upsert(change, upsert);
+      case Mutation.Update update -> {
+        requireNotEvicted(change, update.docIds());
+        yield update(change, update);
+      }
+      case Mutation.Delete delete -> {
+        requireNotEvicted(change, delete.docIds());
+        yield delete(change);
+      }
+    };
   }
 
   /** Rejects a mutation that names an evicted document, which it would otherwise skip. */

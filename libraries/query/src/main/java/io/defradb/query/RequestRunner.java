@@ -225,21 +225,16 @@ public final class RequestRunner {
       Principal principal,
       @Nullable Analysis analysis,
       JsonWriter out) {
-    switch (root.kind()) {
-      case ROWS -> {
-        var rows = (RootPlan.Rows) root;
-        run(transaction, principal, rows.isDeletedShown())
-            .analyzedBy(analysis)
-            .write(rows.select(), out);
-      }
-      case AGGREGATE ->
-          run(transaction, principal)
+    switch (root) {
+      case RootPlan.Rows rows ->
+          run(transaction, principal, rows.isDeletedShown())
               .analyzedBy(analysis)
-              .write(((RootPlan.TopAggregate) root).aggregate(), out);
-      case TEXT -> out.string(((RootPlan.FixedText) root).text());
-      case MUTATION ->
-          new MutationRunner(limits, transaction, principal, analysis)
-              .run((RootPlan.Change) root, out);
+              .write(rows.select(), out);
+      case RootPlan.TopAggregate top ->
+          run(transaction, principal).analyzedBy(analysis).write(top.aggregate(), out);
+      case RootPlan.FixedText fixed -> out.string(fixed.text());
+      case RootPlan.Change change ->
+          new MutationRunner(limits, transaction, principal, analysis).run(change, out);
     }
   }
 

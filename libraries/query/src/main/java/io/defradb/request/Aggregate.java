@@ -1,5 +1,6 @@
 package io.defradb.request;
 
+import io.defradb.request.Filter.Condition;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,7 @@ public record Aggregate(String responseName, String function, List<Target> targe
       String host,
       @Nullable String field,
       @Nullable Filter filter,
-      Filter.@Nullable Condition elementFilter,
+      @Nullable Condition elementFilter,
       @Nullable List<Order> writtenOrder,
       Page page) {
     public Target {

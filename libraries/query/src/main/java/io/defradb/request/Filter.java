@@ -3,6 +3,7 @@ package io.defradb.request;
 import io.defradb.document.Value;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -19,12 +20,13 @@ public sealed interface Filter {
    * Returns the conditions on fields, relations and aliases that {@code And}, {@code Or} and {@code
    * Not} combine, in the order written. Filters inside a relation are not among them.
    */
-  default Stream<Filter> leaves() {
-    if (this instanceof Not not) {
-      return not.part().leaves();
-    }
-    List<Filter> parts = combined();
-    return parts == null ? Stream.of(this) : parts.stream().flatMap(Filter::leaves);
+  default Stream<Leaf> leaves() {
+    return switch (this) {
+      case And(var parts) -> parts.stream().flatMap(Filter::leaves);
+      case Or(var parts) -> parts.stream().flatMap(Filter::leaves);
+      case Not(Filter part) -> part.leaves();
+      case Leaf leaf -> Stream.of(leaf);
+    };
   }
 
   /**
@@ -43,22 +45,24 @@ public sealed interface Filter {
    * @param <T> what each condition becomes
    */
   default <T> T fold(Fold<T> fold) {
-    if (this instanceof Not not) {
-      return fold.not(not.part().fold(fold));
-    }
-    List<Filter> parts = combined();
-    if (parts == null) {
-      return fold.leaf(this);
-    }
+    return switch (this) {
+      case And(var parts) -> fold.and(foldEach(parts, fold));
+      case Or(var parts) -> fold.or(foldEach(parts, fold));
+      case Not(Filter part) -> fold.not(part.fold(fold));
+      case Leaf leaf -> fold.leaf(leaf);
+    };
+  }
+
+  private static <T> List<T> foldEach(List<Filter> parts, Fold<T> fold) {
     var converted = new ArrayList<T>(parts.size());
     for (Filter part : parts) {
       converted.add(part.fold(fold));
     }
-    return this instanceof And ? fold.and(converted) : fold.or(converted);
+    return converted;
   }
 
   /** Converts the filter to a predicate, given the predicates of its leaves. */
-  default <T> Predicate<T> toPredicate(Function<Filter, Predicate<T>> leaves) {
+  default <T> Predicate<T> toPredicate(Function<Leaf, Predicate<T>> leaves) {
     return fold(
         new Fold<Predicate<T>>() {
           @Override
@@ -77,7 +81,7 @@ public sealed interface Filter {
           }
 
           @Override
-          public Predicate<T> leaf(Filter leaf) {
+          public Predicate<T> leaf(Leaf leaf) {
             return leaves.apply(leaf);
           }
         });
@@ -87,30 +91,24 @@ public sealed interface Filter {
    * Returns the filter without the leaves that match; null if nothing remains. Combinations that
    * become empty, or were empty, are removed as well.
    */
-  default @Nullable Filter without(Predicate<Filter> removed) {
-    if (this instanceof Not not) {
-      Filter remaining = not.part().without(removed);
-      return remaining == null ? null : new Not(remaining);
-    }
-    List<Filter> parts = combined();
-    if (parts == null) {
-      return removed.test(this) ? null : this;
-    }
-    var remaining = new ArrayList<Filter>(parts.size());
-    for (Filter part : parts) {
-      Filter rest = part.without(removed);
-      if (rest != null) {
-        remaining.add(rest);
-      }
-    }
-    return remaining.isEmpty()
-        ? null
-        : this instanceof And ? new And(remaining) : new Or(remaining);
+  default @Nullable Filter without(Predicate<Leaf> removed) {
+    return switch (this) {
+      case And(var parts) -> without(parts, removed, And::new);
+      case Or(var parts) -> without(parts, removed, Or::new);
+      case Not(Filter part) -> without(List.of(part), removed, rest -> new Not(rest.getFirst()));
+      case Leaf leaf -> removed.test(leaf) ? null : leaf;
+    };
   }
 
-  private @Nullable List<Filter> combined() {
-    return this instanceof And and ? and.parts() : this instanceof Or or ? or.parts() : null;
+  private static @Nullable Filter without(
+      List<Filter> parts, Predicate<Leaf> removed, Function<List<Filter>, Filter> combination) {
+    List<Filter> rest =
+        parts.stream().map(part -> part.without(removed)).filter(Objects::nonNull).toList();
+    return rest.isEmpty() ? null : combination.apply(rest);
   }
+
+  /** A condition on a field, a relation or an alias. */
+  sealed interface Leaf extends Filter {}
 
   /** A conversion of filters; see {@link Filter#fold}. */
   interface Fold<T> {
@@ -120,8 +118,7 @@ public sealed interface Filter {
 
     T not(T part);
 
-    /** Converts a condition on a field, a relation or an alias. */
-    T leaf(Filter leaf);
+    T leaf(Leaf leaf);
   }
 
   /** Holds if all parts hold; an empty one always holds. */
@@ -146,7 +143,7 @@ public sealed interface Filter {
    *
    * @param path path of the tested value inside a JSON field; otherwise empty
    */
-  record OnField(String name, List<String> path, Condition condition) implements Filter {
+  record OnField(String name, List<String> path, Condition condition) implements Leaf {
     public OnField {
       path = List.copyOf(path);
     }
@@ -159,14 +156,14 @@ public sealed interface Filter {
    * @param alias response name of the selection whose documents are tested; null if the relation is
    *     named by its field
    */
-  record OnRelation(String name, Filter filter, @Nullable String alias) implements Filter {
+  record OnRelation(String name, Filter filter, @Nullable String alias) implements Leaf {
     public OnRelation(String name, Filter filter) {
       this(name, filter, null);
     }
   }
 
   /** A condition on a field or a computed value, identified by its response name. */
-  record OnAlias(String alias, Condition condition) implements Filter {}
+  record OnAlias(String alias, Condition condition) implements Leaf {}
 
   /** A condition on one value. */
   sealed interface Condition {

@@ -49,17 +49,14 @@ public final class FilterText {
 
   private static JsonNode json(Literal literal) {
     JsonNodeFactory nodes = JsonNodeFactory.instance;
-    return switch (literal.kind()) {
-      case INT, FLOAT, BOOL -> JsonBody.parse(literal.toString());
-      case NULL -> nodes.nullNode();
-      case TEXT -> nodes.textNode(((Literal.Text) literal).value());
-      case ITEMS ->
-          nodes
-              .arrayNode()
-              .addAll(
-                  ((Literal.ListValue) literal).values().stream().map(FilterText::json).toList());
-      case MEMBERS -> object((Literal.ObjectValue) literal);
-      case WORD, VARIABLE ->
+    return switch (literal) {
+      case Literal.Int _, Literal.Float _, Literal.Bool _ -> JsonBody.parse(literal.toString());
+      case Literal.Null _ -> nodes.nullNode();
+      case Literal.Text(String text) -> nodes.textNode(text);
+      case Literal.ListValue(var items) ->
+          nodes.arrayNode().addAll(items.stream().map(FilterText::json).toList());
+      case Literal.ObjectValue object -> object(object);
+      case Literal.EnumValue _, Literal.Variable _ ->
           throw new DefraException(
               ErrorCode.INVALID_ARGUMENT, "a string in a filter needs quotes", "Value", literal);
     };

@@ -53,16 +53,17 @@ public final class RequestShape {
   }
 
   private static String selection(Node node) {
-    if (node instanceof Node.Field field) {
-      String arguments = join(field.arguments(), RequestShape::argument, ", ");
-      return (field.alias() == null ? "" : field.alias() + ": ")
-          + field.name()
-          + (arguments.isEmpty() ? "" : "(" + arguments + ")")
-          + selections(field.children());
-    }
-    return node instanceof Node.Spread spread
-        ? "..." + spread.fragment()
-        : "..." + selections(((Node.Inline) node).children());
+    return switch (node) {
+      case Node.Field field -> {
+        String arguments = join(field.arguments(), RequestShape::argument, ", ");
+        yield (field.alias() == null ? "" : field.alias() + ": ")
+            + field.name()
+            + (arguments.isEmpty() ? "" : "(" + arguments + ")")
+            + selections(field.children());
+      }
+      case Node.Spread spread -> "..." + spread.fragment();
+      case Node.Inline inline -> "..." + selections(inline.children());
+    };
   }
 
   private static String argument(Node.Argument argument) {
@@ -79,18 +80,16 @@ public final class RequestShape {
   }
 
   private static String literal(Literal value, boolean isFilter, boolean hasNames) {
-    if (value instanceof Literal.ObjectValue object) {
-      return "{"
-          + join(object.members(), it -> member(it.name(), it.value(), isFilter, hasNames), ", ")
-          + "}";
-    }
-    if (value instanceof Literal.ListValue list
-        && (hasNames || list.values().stream().anyMatch(Literal.ObjectValue.class::isInstance))) {
-      return "[" + join(list.values(), it -> literal(it, isFilter, hasNames), ", ") + "]";
-    }
-    boolean isName =
-        value instanceof Literal.Variable || (hasNames && value instanceof Literal.EnumValue);
-    return isName ? value.toString() : "?";
+    return switch (value) {
+      case Literal.ObjectValue(var members) ->
+          "{" + join(members, it -> member(it.name(), it.value(), isFilter, hasNames), ", ") + "}";
+      case Literal.ListValue(var items)
+          when hasNames || items.stream().anyMatch(Literal.ObjectValue.class::isInstance) ->
+          "[" + join(items, it -> literal(it, isFilter, hasNames), ", ") + "]";
+      case Literal.Variable _ -> value.toString();
+      case Literal.EnumValue(String name) when hasNames -> name;
+      default -> "?";
+    };
   }
 
   private static <T> String join(List<T> items, Function<T, String> text, String separator) {

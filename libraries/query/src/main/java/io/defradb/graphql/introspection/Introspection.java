@@ -96,11 +96,12 @@ public final class Introspection {
   }
 
   private String name(Node.Field field) {
-    Literal literal = field.argument("name");
-    if (literal instanceof Literal.Variable variable) {
-      return variables.getOrDefault(variable.name(), InputValue.ScalarValue.NULL).text();
-    }
-    return literal instanceof Literal.Text text ? text.value() : "";
+    return switch (field.argument("name")) {
+      case Literal.Variable(String name) ->
+          variables.getOrDefault(name, InputValue.ScalarValue.NULL).text();
+      case Literal.Text(String text) -> text;
+      case null, default -> "";
+    };
   }
 
   private Iterable<Node.Field> sorted(List<Node> nodes) {
@@ -108,20 +109,18 @@ public final class Introspection {
   }
 
   private void value(@Nullable Object value, Node.Field field, int depth) {
-    if (value == null) {
-      out.nullValue();
-    } else if (value instanceof String text) {
-      out.string(text);
-    } else if (value instanceof Boolean flag) {
-      out.bool(flag);
-    } else if (value instanceof List<?> items) {
-      out.beginArray();
-      for (Object item : items) {
-        value(item, field, depth);
+    switch (value) {
+      case null -> out.nullValue();
+      case String text -> out.string(text);
+      case Boolean flag -> out.bool(flag);
+      case List<?> items -> {
+        out.beginArray();
+        for (Object item : items) {
+          value(item, field, depth);
+        }
+        out.endArray();
       }
-      out.endArray();
-    } else {
-      object(value, field.children() == null ? List.of() : field.children(), depth + 1);
+      default -> object(value, field.children() == null ? List.of() : field.children(), depth + 1);
     }
   }
 
@@ -142,12 +141,11 @@ public final class Introspection {
   }
 
   private boolean isDeprecatedShown(Node.Field field) {
-    Literal literal = field.argument("includeDeprecated");
-    if (literal instanceof Literal.Variable variable) {
-      return variables.getOrDefault(variable.name(), InputValue.ScalarValue.NULL)
-              instanceof InputValue.ScalarValue scalarValue
-          && scalarValue.value().equals(Value.Bool.TRUE);
-    }
-    return literal instanceof Literal.Bool flag && flag.value();
+    return switch (field.argument("includeDeprecated")) {
+      case Literal.Variable(String name) ->
+          variables.get(name) instanceof InputValue.ScalarValue(Value.Bool(boolean flag)) && flag;
+      case Literal.Bool(boolean flag) -> flag;
+      case null, default -> false;
+    };
   }
 }

@@ -27,19 +27,14 @@ final class MetaFields {
 
   /** Returns the name of the introspection type of {@code object}. */
   static String typeName(Object object) {
-    if (object instanceof TypeSystem) {
-      return "__Schema";
-    }
-    if (object instanceof TypeDef || object instanceof TypeRef) {
-      return "__Type";
-    }
-    if (object instanceof TypeDef.Field) {
-      return "__Field";
-    }
-    if (object instanceof TypeDef.Input) {
-      return "__InputValue";
-    }
-    return object instanceof EnumValue ? "__EnumValue" : "__Directive";
+    return switch (object) {
+      case TypeSystem _ -> "__Schema";
+      case TypeDef _, TypeRef _ -> "__Type";
+      case TypeDef.Field _ -> "__Field";
+      case TypeDef.Input _ -> "__InputValue";
+      case EnumValue _ -> "__EnumValue";
+      default -> "__Directive";
+    };
   }
 
   /**
@@ -48,25 +43,15 @@ final class MetaFields {
    * @param isDeprecatedShown the argument {@code includeDeprecated}
    */
   @Nullable Object value(Object object, String field, boolean isDeprecatedShown) {
-    if (object instanceof TypeSystem) {
-      return ofSchema(field);
-    }
-    if (object instanceof TypeDef type) {
-      return ofType(type, field, isDeprecatedShown);
-    }
-    if (object instanceof TypeRef wrapper) {
-      return ofWrapper(wrapper, field);
-    }
-    if (object instanceof TypeDef.Field own) {
-      return ofField(own, field);
-    }
-    if (object instanceof TypeDef.Input input) {
-      return ofInput(input, field);
-    }
-    if (object instanceof EnumValue choice) {
-      return ofEnumValue(choice, field);
-    }
-    return ofDirective((TypeDef.Directive) object, field);
+    return switch (object) {
+      case TypeSystem _ -> ofSchema(field);
+      case TypeDef type -> ofType(type, field, isDeprecatedShown);
+      case TypeRef wrapper -> ofWrapper(wrapper, field);
+      case TypeDef.Field own -> ofField(own, field);
+      case TypeDef.Input input -> ofInput(input, field);
+      case EnumValue choice -> ofEnumValue(choice, field);
+      default -> ofDirective((TypeDef.Directive) object, field);
+    };
   }
 
   private @Nullable Object ofSchema(String field) {
@@ -83,7 +68,13 @@ final class MetaFields {
 
   private static @Nullable Object ofType(TypeDef type, String field, boolean isDeprecatedShown) {
     return switch (field) {
-      case "kind" -> type.kind();
+      case "kind" ->
+          switch (type) {
+            case TypeDef.ObjectType _ -> "OBJECT";
+            case TypeDef.InputType _ -> "INPUT_OBJECT";
+            case TypeDef.EnumType _ -> "ENUM";
+            case TypeDef.ScalarType _ -> "SCALAR";
+          };
       case "name" -> type.name();
       case "description" -> type.description();
       case "fields" ->

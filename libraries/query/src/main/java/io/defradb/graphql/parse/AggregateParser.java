@@ -123,14 +123,13 @@ final class AggregateParser {
   private static List<Double> numbers(InputValue vector) {
     var numbers = new ArrayList<Double>();
     for (InputValue item : vector.items()) {
-      Value value = item.value();
-      if (value instanceof Value.Int whole) {
-        numbers.add((double) whole.value());
-      } else if (value instanceof Value.Float32 single) {
-        numbers.add((double) single.value());
-      } else {
-        numbers.add(value instanceof Value.Float64 number ? number.value() : 0.0);
-      }
+      numbers.add(
+          switch (item.value()) {
+            case Value.Int(long whole) -> (double) whole;
+            case Value.Float32(float single) -> (double) single;
+            case Value.Float64(double number) -> number;
+            default -> 0.0;
+          });
     }
     return numbers;
   }

@@ -192,7 +192,7 @@ final class ConditionParser {
     }
 
     @Override
-    public Condition leaf(Filter leaf) {
+    public Condition leaf(Filter.Leaf leaf) {
       var field = (Filter.OnField) leaf;
       return field.path().isEmpty()
           ? field.condition()

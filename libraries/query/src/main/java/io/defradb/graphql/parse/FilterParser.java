@@ -149,19 +149,24 @@ final class FilterParser {
       if (!selection.responseName().equals(alias)) {
         continue;
       }
-      if (selection instanceof Select select) {
-        return inputValue.isNull()
-            ? new Filter.Not(new Filter.OnRelation(select.name(), EVERYTHING, alias))
-            : new Filter.OnRelation(
-                select.name(), object(select.collection(), inputValue, select.selections()), alias);
-      }
-      if (selection instanceof CommitSelect commits) {
-        return new Filter.OnRelation(commits.kind().name(), ofCommits(inputValue), alias);
-      }
-      if (selection instanceof Selection.Field field
-          && types.members(collection).get(field.name()) instanceof Member.Scalar scalar
-          && scalar.kind() == FieldKind.JSON) {
-        return ConditionParser.json(field.name(), List.of(), inputValue);
+      switch (selection) {
+        case Select select -> {
+          return inputValue.isNull()
+              ? new Filter.Not(new Filter.OnRelation(select.name(), EVERYTHING, alias))
+              : new Filter.OnRelation(
+                  select.name(),
+                  object(select.collection(), inputValue, select.selections()),
+                  alias);
+        }
+        case CommitSelect commits -> {
+          return new Filter.OnRelation(commits.kind().name(), ofCommits(inputValue), alias);
+        }
+        case Selection.Field(_, String name)
+            when types.members(collection).get(name) instanceof Member.Scalar scalar
+                && scalar.kind() == FieldKind.JSON -> {
+          return ConditionParser.json(name, List.of(), inputValue);
+        }
+        default -> {}
       }
     }
     return new Filter.OnAlias(alias, ConditionParser.untyped(inputValue));

@@ -23,36 +23,37 @@ public sealed interface InputValue {
   record ObjectValue(Map<String, InputValue> values) implements InputValue {}
 
   default boolean isNull() {
-    return this instanceof ScalarValue scalarValue && scalarValue.value().isNull();
+    return this instanceof ScalarValue(Value.Null _);
   }
 
   /** Converts this to a field value. An input object becomes a JSON object. */
   default Value value() {
-    if (this instanceof ListValue listValue) {
-      List<Value> values = new ArrayList<>(listValue.items().size());
-      listValue.items().forEach(it -> values.add(it.value()));
-      return new Value.Items(values);
-    }
-    if (this instanceof ObjectValue objectValue) {
-      var values = new TreeMap<String, Value>();
-      objectValue.values().forEach((name, it) -> values.put(name, it.value()));
-      return new Value.Fields(values);
-    }
-    return ((ScalarValue) this).value();
+    return switch (this) {
+      case ScalarValue(Value value) -> value;
+      case ListValue(var items) -> {
+        List<Value> values = new ArrayList<>(items.size());
+        items.forEach(it -> values.add(it.value()));
+        yield new Value.Items(values);
+      }
+      case ObjectValue(var members) -> {
+        var values = new TreeMap<String, Value>();
+        members.forEach((name, it) -> values.put(name, it.value()));
+        yield new Value.Fields(values);
+      }
+    };
   }
 
   /** Returns the members of an input or JSON object; empty for any other value. */
   default Map<String, InputValue> members() {
-    if (this instanceof ObjectValue objectValue) {
-      return objectValue.values();
-    }
-    if (this instanceof ScalarValue scalarValue
-        && scalarValue.value() instanceof Value.Fields fields) {
-      var members = new LinkedHashMap<String, InputValue>();
-      fields.values().forEach((name, value) -> members.put(name, new ScalarValue(value)));
-      return members;
-    }
-    return Map.of();
+    return switch (this) {
+      case ObjectValue(var members) -> members;
+      case ScalarValue(Value.Fields(var fields)) -> {
+        var members = new LinkedHashMap<String, InputValue>();
+        fields.forEach((name, value) -> members.put(name, new ScalarValue(value)));
+        yield members;
+      }
+      case ScalarValue _, ListValue _ -> Map.of();
+    };
   }
 
   /**
@@ -60,25 +61,20 @@ public sealed interface InputValue {
    * element, null as an empty one.
    */
   default List<InputValue> items() {
-    if (this instanceof ListValue listValue) {
-      return listValue.items();
-    }
-    if (this instanceof ScalarValue scalarValue
-        && scalarValue.value() instanceof Value.Items items) {
-      return items.values().stream().<InputValue>map(ScalarValue::new).toList();
-    }
-    return isNull() ? List.of() : List.of(this);
+    return switch (this) {
+      case ListValue(var items) -> items;
+      case ScalarValue(Value.Items(var items)) ->
+          items.stream().<InputValue>map(ScalarValue::new).toList();
+      case ScalarValue _, ObjectValue _ -> isNull() ? List.of() : List.of(this);
+    };
   }
 
   default boolean isObject() {
-    return this instanceof ObjectValue
-        || (this instanceof ScalarValue scalarValue && scalarValue.value() instanceof Value.Fields);
+    return this instanceof ObjectValue || this instanceof ScalarValue(Value.Fields _);
   }
 
   /** Returns the text of a scalar or enum value; empty for any other value. */
   default String text() {
-    return this instanceof ScalarValue scalarValue && scalarValue.value() instanceof Value.Text text
-        ? text.value()
-        : "";
+    return this instanceof ScalarValue(Value.Text(String text)) ? text : "";
   }
 }

@@ -96,15 +96,15 @@ final class Literals {
 
   /** Throws INVALID_REQUEST if a variable inside a filter has no value. */
   void requireValues(Literal part) {
-    if (part instanceof Literal.Variable variable && isAbsent(part)) {
-      throw RequestErrors.of(
-          "a variable in the filter has no value: give it one, or pass an optional filter whole as a variable",
-          "Variable",
-          variable.name());
-    } else if (part instanceof Literal.ListValue list) {
-      list.values().forEach(this::requireValues);
-    } else if (part instanceof Literal.ObjectValue object) {
-      object.members().forEach(it -> requireValues(it.value()));
+    switch (part) {
+      case Literal.Variable(String name) when isAbsent(part) ->
+          throw RequestErrors.of(
+              "a variable in the filter has no value: give it one, or pass an optional filter whole as a variable",
+              "Variable",
+              name);
+      case Literal.ListValue(var items) -> items.forEach(this::requireValues);
+      case Literal.ObjectValue(var members) -> members.forEach(it -> requireValues(it.value()));
+      default -> {}
     }
   }
 

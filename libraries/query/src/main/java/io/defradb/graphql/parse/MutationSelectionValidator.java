@@ -133,15 +133,14 @@ final class MutationSelectionValidator {
   }
 
   private boolean isNamingAlias(Literal filter) {
-    if (filter instanceof Literal.Variable variable) {
-      return isNamingAlias(variables.getOrDefault(variable.name(), InputValue.ScalarValue.NULL));
-    }
-    if (filter instanceof Literal.ListValue list) {
-      return list.values().stream().anyMatch(this::isNamingAlias);
-    }
-    return filter instanceof Literal.ObjectValue object
-        && object.members().stream()
-            .anyMatch(it -> it.name().equals("_alias") || isNamingAlias(it.value()));
+    return switch (filter) {
+      case Literal.Variable(String name) ->
+          isNamingAlias(variables.getOrDefault(name, InputValue.ScalarValue.NULL));
+      case Literal.ListValue(var items) -> items.stream().anyMatch(this::isNamingAlias);
+      case Literal.ObjectValue(var members) ->
+          members.stream().anyMatch(it -> it.name().equals("_alias") || isNamingAlias(it.value()));
+      default -> false;
+    };
   }
 
   private void whole(Node.Field field) {
@@ -175,12 +174,12 @@ final class MutationSelectionValidator {
   }
 
   private void literal(String member, Literal literal, Role role) {
-    if (literal instanceof Literal.Variable variable) {
-      variable(member, variable.name(), role);
-    } else if (literal instanceof Literal.ListValue list) {
-      list.values().forEach(it -> literal(member, it, role));
-    } else if (literal instanceof Literal.ObjectValue object) {
-      object.members().forEach(it -> literal(it.name(), it.value(), role(it.name(), role)));
+    switch (literal) {
+      case Literal.Variable(String name) -> variable(member, name, role);
+      case Literal.ListValue(var items) -> items.forEach(it -> literal(member, it, role));
+      case Literal.ObjectValue(var members) ->
+          members.forEach(it -> literal(it.name(), it.value(), role(it.name(), role)));
+      default -> {}
     }
   }
 

@@ -27,25 +27,26 @@ final class VectorVariables {
 
   private void visit(List<Node> nodes) {
     for (Node node : nodes) {
-      if (node instanceof Node.Inline inline) {
-        visit(inline.children());
-      } else if (node instanceof Node.Field field) {
-        Set<String> names = field.name().equals("_similarity") ? vectors : others;
-        field.arguments().forEach(it -> collect(it.value(), names));
-        if (field.children() != null) {
-          visit(field.children());
+      switch (node) {
+        case Node.Inline inline -> visit(inline.children());
+        case Node.Field field -> {
+          Set<String> names = field.name().equals("_similarity") ? vectors : others;
+          field.arguments().forEach(it -> collect(it.value(), names));
+          if (field.children() != null) {
+            visit(field.children());
+          }
         }
+        case Node.Spread _ -> {}
       }
     }
   }
 
   private static void collect(Literal literal, Set<String> names) {
-    if (literal instanceof Literal.Variable variable) {
-      names.add(variable.name());
-    } else if (literal instanceof Literal.ListValue list) {
-      list.values().forEach(it -> collect(it, names));
-    } else if (literal instanceof Literal.ObjectValue object) {
-      object.members().forEach(it -> collect(it.value(), names));
+    switch (literal) {
+      case Literal.Variable(String name) -> names.add(name);
+      case Literal.ListValue(var items) -> items.forEach(it -> collect(it, names));
+      case Literal.ObjectValue(var members) -> members.forEach(it -> collect(it.value(), names));
+      default -> {}
     }
   }
 }

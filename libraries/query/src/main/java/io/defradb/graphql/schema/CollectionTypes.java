@@ -146,19 +146,17 @@ final class CollectionTypes {
   }
 
   private static TypeDef.Field ownField(Member member) {
-    if (member instanceof Member.One one) {
-      String target = one.target().name();
-      return field(
-          member.name(),
-          "",
-          named(target),
-          input("filter", TypeDescriptions.FILTER, named(target + "FilterArg")));
-    }
-    if (member instanceof Member.Many many) {
-      String target = many.target().name();
-      return field(member.name(), "", list(target), documents(many.target(), false));
-    }
-    return field(member.name(), "", typeOf(((Member.Scalar) member).kind()));
+    return switch (member) {
+      case Member.One(String name, var target, _) ->
+          field(
+              name,
+              "",
+              named(target.name()),
+              input("filter", TypeDescriptions.FILTER, named(target.name() + "FilterArg")));
+      case Member.Many(String name, var target) ->
+          field(name, "", list(target.name()), documents(target, false));
+      case Member.Scalar scalar -> field(scalar.name(), "", typeOf(scalar.kind()));
+    };
   }
 
   /** Returns the arguments of a list of documents; a top-level list has two more. */
@@ -225,12 +223,13 @@ final class CollectionTypes {
       inputs.add(input(DOC_ID, "", named("IDOperatorBlock")));
     }
     for (Member member : members) {
-      CollectionVersion related = member.related();
-      TypeRef condition =
-          related != null
-              ? named(related.name() + "FilterArg")
-              : named(operatorBlock(((Member.Scalar) member).kind()));
-      inputs.add(input(member.name(), "", condition));
+      String condition =
+          switch (member) {
+            case Member.One one -> one.target().name() + "FilterArg";
+            case Member.Many many -> many.target().name() + "FilterArg";
+            case Member.Scalar scalar -> operatorBlock(scalar.kind());
+          };
+      inputs.add(input(member.name(), "", named(condition)));
     }
     return TypeBuilders.inputObject(type, "", inputs.toArray(TypeDef.Input[]::new));
   }

@@ -32,9 +32,10 @@ public sealed interface Member {
 
   /** Returns the target of a relation; null for a value. */
   default @Nullable CollectionVersion related() {
-    if (this instanceof One one) {
-      return one.target();
-    }
-    return this instanceof Many many ? many.target() : null;
+    return switch (this) {
+      case One one -> one.target();
+      case Many many -> many.target();
+      case Scalar _ -> null;
+    };
   }
 }

@@ -14,41 +14,19 @@ public sealed interface TypeDef {
 
   String description();
 
-  /** Returns the kind as in introspection, such as {@code OBJECT}. */
-  String kind();
+  record ObjectType(String name, String description, Map<String, Field> fields)
+      implements TypeDef {}
 
-  record ObjectType(String name, String description, Map<String, Field> fields) implements TypeDef {
-    @Override
-    public String kind() {
-      return "OBJECT";
-    }
-  }
-
-  record InputType(String name, String description, Map<String, Input> fields) implements TypeDef {
-    @Override
-    public String kind() {
-      return "INPUT_OBJECT";
-    }
-  }
+  record InputType(String name, String description, Map<String, Input> fields) implements TypeDef {}
 
   /**
    * An enum.
    *
    * @param values descriptions by value
    */
-  record EnumType(String name, String description, Map<String, String> values) implements TypeDef {
-    @Override
-    public String kind() {
-      return "ENUM";
-    }
-  }
+  record EnumType(String name, String description, Map<String, String> values) implements TypeDef {}
 
-  record ScalarType(String name, String description) implements TypeDef {
-    @Override
-    public String kind() {
-      return "SCALAR";
-    }
-  }
+  record ScalarType(String name, String description) implements TypeDef {}
 
   /**
    * A field of an object.

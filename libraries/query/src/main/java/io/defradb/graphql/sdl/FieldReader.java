@@ -72,9 +72,12 @@ final class FieldReader {
   }
 
   private static boolean isNegative(@Nullable Value value) {
-    return (value instanceof Value.Int integer && integer.value() < 0)
-        || (value instanceof Value.Float64 wide && wide.value() < 0)
-        || (value instanceof Value.Float32 narrow && narrow.value() < 0);
+    return switch (value) {
+      case Value.Int(long integer) -> integer < 0;
+      case Value.Float64(double wide) -> wide < 0;
+      case Value.Float32(float narrow) -> narrow < 0;
+      case null, default -> false;
+    };
   }
 
   private static boolean has(SdlDocument.Field field, String directive) {

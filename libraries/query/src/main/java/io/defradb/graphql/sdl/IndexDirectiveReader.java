@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
  * secondary index.
  */
 final class IndexDirectiveReader {
-  private static final Map<String, Literal.Kind> ARGUMENTS =
+  private static final Map<String, Class<? extends Literal>> ARGUMENTS =
       Map.of(
-          "name", Literal.Kind.TEXT,
-          "unique", Literal.Kind.BOOL,
-          "direction", Literal.Kind.WORD,
-          "includes", Literal.Kind.ITEMS);
-  private static final Map<String, Literal.Kind> FIELD_ARGUMENTS =
-      Map.of("field", Literal.Kind.TEXT, "direction", Literal.Kind.WORD);
+          "name", Literal.Text.class,
+          "unique", Literal.Bool.class,
+          "direction", Literal.EnumValue.class,
+          "includes", Literal.ListValue.class);
+  private static final Map<String, Class<? extends Literal>> FIELD_ARGUMENTS =
+      Map.of("field", Literal.Text.class, "direction", Literal.EnumValue.class);
 
   private IndexDirectiveReader() {}
 
@@ -31,10 +31,11 @@ final class IndexDirectiveReader {
    * Requires an exact literal kind. This is stricter than GraphQL: null and a single value in place
    * of a list are rejected.
    */
-  private static void require(Literal value, Literal.@Nullable Kind kind) {
-    if (value.kind() != kind) {
+  private static <T extends Literal> T require(Literal value, @Nullable Class<T> kind) {
+    if (kind == null || !kind.isInstance(value)) {
       throw new DefraException(ErrorCode.INVALID_SCHEMA, "index with invalid argument");
     }
+    return kind.cast(value);
   }
 
   /**
@@ -54,7 +55,7 @@ final class IndexDirectiveReader {
       includes.values().forEach(item -> fields.add(field(item, isDescending)));
     }
     if (fieldName != null && fields.stream().noneMatch(field -> field.name().equals(fieldName))) {
-      fields.add(0, new IndexedField(fieldName, isDescending));
+      fields.addFirst(new IndexedField(fieldName, isDescending));
     }
     if (fields.isEmpty()) {
       throw new DefraException(ErrorCode.INVALID_SCHEMA, "index missing fields");
@@ -63,13 +64,12 @@ final class IndexDirectiveReader {
   }
 
   private static IndexedField field(Literal item, boolean isDescendingByDefault) {
-    require(item, Literal.Kind.MEMBERS);
     String name = "";
     Literal direction = null;
-    for (Literal.Member member : ((Literal.ObjectValue) item).members()) {
+    for (Literal.Member member : require(item, Literal.ObjectValue.class).members()) {
       require(member.value(), FIELD_ARGUMENTS.get(member.name()));
-      if (member.value() instanceof Literal.Text text) {
-        name = text.value();
+      if (member.value() instanceof Literal.Text(String text)) {
+        name = text;
       } else {
         direction = member.value();
       }

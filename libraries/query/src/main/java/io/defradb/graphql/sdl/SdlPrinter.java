@@ -215,17 +215,15 @@ public final class SdlPrinter {
 
   /** GraphQL has the literals of JSON, except that the names in objects have no quotes. */
   private static String literal(Value value) {
-    if (value instanceof Value.Fields object) {
-      return new TreeMap<>(object.values())
-          .entrySet().stream()
-              .map(it -> it.getKey() + ": " + literal(it.getValue()))
-              .collect(Collectors.joining(", ", "{", "}"));
-    }
-    if (value instanceof Value.Items list) {
-      return list.values().stream()
-          .map(SdlPrinter::literal)
-          .collect(Collectors.joining(", ", "[", "]"));
-    }
-    return new String(new JsonWriter().value(value).toBytes(), StandardCharsets.UTF_8);
+    return switch (value) {
+      case Value.Fields(var fields) ->
+          new TreeMap<>(fields)
+              .entrySet().stream()
+                  .map(it -> it.getKey() + ": " + literal(it.getValue()))
+                  .collect(Collectors.joining(", ", "{", "}"));
+      case Value.Items(var items) ->
+          items.stream().map(SdlPrinter::literal).collect(Collectors.joining(", ", "[", "]"));
+      default -> new String(new JsonWriter().value(value).toBytes(), StandardCharsets.UTF_8);
+    };
   }
 }

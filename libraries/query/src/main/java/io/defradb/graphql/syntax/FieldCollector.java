@@ -58,17 +58,20 @@ public final class FieldCollector {
       Node node = open.peek().next();
       if (!isIncluded.test(node)) {
         count();
-      } else if (node instanceof Node.Field field) {
-        count();
-        found.add(field);
-      } else if (node instanceof Node.Inline inline) {
-        open.push(inline.children().iterator());
-      } else {
-        String name = ((Node.Spread) node).fragment();
-        Document.Fragment fragment = fragments.get(name);
-        if (fragment != null && seen.add(name)) {
+        continue;
+      }
+      switch (node) {
+        case Node.Field field -> {
           count();
-          open.push(fragment.children().iterator());
+          found.add(field);
+        }
+        case Node.Inline inline -> open.push(inline.children().iterator());
+        case Node.Spread(String name, _) -> {
+          Document.Fragment fragment = fragments.get(name);
+          if (fragment != null && seen.add(name)) {
+            count();
+            open.push(fragment.children().iterator());
+          }
         }
       }
     }

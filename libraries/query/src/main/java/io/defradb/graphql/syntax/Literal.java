@@ -9,32 +9,12 @@ import java.util.List;
  */
 public sealed interface Literal {
 
-  /** The kinds of literals, for exhaustive switches. */
-  enum Kind {
-    INT,
-    FLOAT,
-    TEXT,
-    BOOL,
-    NULL,
-    WORD,
-    ITEMS,
-    MEMBERS,
-    VARIABLE
-  }
-
-  Kind kind();
-
   Literal NULL = new Null();
   Literal TRUE = new Bool(true);
   Literal FALSE = new Bool(false);
 
   /** An integer with any number of digits. */
   record Int(String digits) implements Literal {
-    @Override
-    public Kind kind() {
-      return Kind.INT;
-    }
-
     @Override
     public String toString() {
       return digits;
@@ -44,22 +24,12 @@ public sealed interface Literal {
   @SuppressWarnings("JavaLangClash") // the grammar's name
   record Float(String digits) implements Literal {
     @Override
-    public Kind kind() {
-      return Kind.FLOAT;
-    }
-
-    @Override
     public String toString() {
       return digits;
     }
   }
 
   record Text(String value) implements Literal {
-    @Override
-    public Kind kind() {
-      return Kind.TEXT;
-    }
-
     @Override
     public String toString() {
       return Quotation.of(value);
@@ -68,22 +38,12 @@ public sealed interface Literal {
 
   record Bool(boolean value) implements Literal {
     @Override
-    public Kind kind() {
-      return Kind.BOOL;
-    }
-
-    @Override
     public String toString() {
       return Boolean.toString(value);
     }
   }
 
   record Null() implements Literal {
-    @Override
-    public Kind kind() {
-      return Kind.NULL;
-    }
-
     @Override
     public String toString() {
       return "<nil>";
@@ -92,11 +52,6 @@ public sealed interface Literal {
 
   /** An unquoted word: an enum value, or a string in JSON. */
   record EnumValue(String name) implements Literal {
-    @Override
-    public Kind kind() {
-      return Kind.WORD;
-    }
-
     @Override
     public String toString() {
       return name;
@@ -109,11 +64,6 @@ public sealed interface Literal {
     }
 
     @Override
-    public Kind kind() {
-      return Kind.ITEMS;
-    }
-
-    @Override
     public String toString() {
       return values.toString();
     }
@@ -122,11 +72,6 @@ public sealed interface Literal {
   record ObjectValue(List<Member> members) implements Literal {
     public ObjectValue {
       members = List.copyOf(members);
-    }
-
-    @Override
-    public Kind kind() {
-      return Kind.MEMBERS;
     }
 
     @Override
@@ -144,11 +89,6 @@ public sealed interface Literal {
   }
 
   record Variable(String name) implements Literal {
-    @Override
-    public Kind kind() {
-      return Kind.VARIABLE;
-    }
-
     @Override
     public String toString() {
       return "$" + name;

@@ -42,12 +42,10 @@ public sealed interface TypeRef {
 
   /** Returns the name of the type without lists and exclamation marks. */
   default String baseName() {
-    if (this instanceof ListOf list) {
-      return list.element().baseName();
-    }
-    if (this instanceof NonNull nonNull) {
-      return nonNull.inner().baseName();
-    }
-    return ((Named) this).name();
+    return switch (this) {
+      case Named(String name) -> name;
+      case ListOf(TypeRef element) -> element.baseName();
+      case NonNull(TypeRef inner) -> inner.baseName();
+    };
   }
 }

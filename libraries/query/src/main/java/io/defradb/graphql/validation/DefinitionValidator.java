@@ -59,12 +59,10 @@ final class DefinitionValidator {
       overlappingFields.within(nodes).forEach(messages::add);
     }
     for (Node node : nodes) {
-      if (node instanceof Node.Field field) {
-        field(field, parent);
-      } else if (node instanceof Node.Spread spread) {
-        spread(spread, parent);
-      } else {
-        inline((Node.Inline) node, parent, shownAs);
+      switch (node) {
+        case Node.Field field -> field(field, parent);
+        case Node.Spread spread -> spread(spread, parent);
+        case Node.Inline inline -> inline(inline, parent, shownAs);
       }
     }
   }
@@ -214,32 +212,38 @@ final class DefinitionValidator {
 
   /** Records variables and reports duplicate members. */
   private void literal(Literal literal, @Nullable TypeRef expected) {
-    if (literal instanceof Literal.Variable variable) {
-      uses.add(new VariableUse(variable.name(), expected, VariableUse.Position.OTHER));
-    } else if (literal instanceof Literal.ListValue listValue) {
-      TypeRef inner = expected instanceof TypeRef.NonNull nonNull ? nonNull.inner() : expected;
-      TypeRef element = inner instanceof TypeRef.ListOf list ? list.element() : null;
-      listValue.values().forEach(it -> literal(it, element));
-    } else if (literal instanceof Literal.ObjectValue object) {
-      TypeDef type = expected == null ? null : types.base(expected);
-      Set<String> names = new HashSet<>();
-      for (Literal.Member member : object.members()) {
-        if (!names.add(member.name())) {
-          messages.add("There can be only one input field named \"" + member.name() + "\".");
-        }
-        TypeDef.Input input =
-            type instanceof TypeDef.InputType inputType
-                ? inputType.fields().get(member.name())
-                : null;
-        if (input != null
-            && type instanceof TypeDef.InputType selector
-            && Scalars.isSimilarity(selector)
-            && input.type().baseName().startsWith("Float")
-            && member.value() instanceof Literal.Variable vector) {
-          uses.add(new VariableUse(vector.name(), input.type(), VariableUse.Position.VECTOR));
-        } else {
-          literal(member.value(), input == null ? null : input.type());
-        }
+    switch (literal) {
+      case Literal.Variable(String name) ->
+          uses.add(new VariableUse(name, expected, VariableUse.Position.OTHER));
+      case Literal.ListValue(var items) -> {
+        TypeRef inner = expected instanceof TypeRef.NonNull nonNull ? nonNull.inner() : expected;
+        TypeRef element = inner instanceof TypeRef.ListOf list ? list.element() : null;
+        items.forEach(it -> literal(it, element));
+      }
+      case Literal.ObjectValue(var members) ->
+          members(members, expected == null ? null : types.base(expected));
+      default -> {}
+    }
+  }
+
+  private void members(List<Literal.Member> members, @Nullable TypeDef type) {
+    Set<String> names = new HashSet<>();
+    for (Literal.Member member : members) {
+      if (!names.add(member.name())) {
+        messages.add("There can be only one input field named \"" + member.name() + "\".");
+      }
+      TypeDef.Input input =
+          type instanceof TypeDef.InputType inputType
+              ? inputType.fields().get(member.name())
+              : null;
+      if (input != null
+          && type instanceof TypeDef.InputType selector
+          && Scalars.isSimilarity(selector)
+          && input.type().baseName().startsWith("Float")
+          && member.value() instanceof Literal.Variable(String vector)) {
+        uses.add(new VariableUse(vector, input.type(), VariableUse.Position.VECTOR));
+      } else {
+        literal(member.value(), input == null ? null : input.type());
       }
     }
   }

@@ -49,12 +49,11 @@ final class FragmentGraph {
     open.add(nodes);
     while (!open.isEmpty()) {
       for (Node node : open.remove()) {
-        if (node instanceof Node.Spread spread) {
-          names.add(spread.fragment());
-        } else if (node instanceof Node.Inline inline) {
-          open.add(inline.children());
-        } else if (node instanceof Node.Field field && field.children() != null) {
-          open.add(field.children());
+        switch (node) {
+          case Node.Spread spread -> names.add(spread.fragment());
+          case Node.Inline inline -> open.add(inline.children());
+          case Node.Field field when field.children() != null -> open.add(field.children());
+          case Node.Field _ -> {}
         }
       }
     }

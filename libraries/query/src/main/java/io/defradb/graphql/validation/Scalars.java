@@ -73,23 +73,23 @@ public final class Scalars {
   }
 
   private static @Nullable Object input(Literal literal, Function<String, Value> variables) {
-    return switch (literal.kind()) {
-      case NULL -> null;
-      case BOOL -> ((Literal.Bool) literal).value();
+    return switch (literal) {
+      case Literal.Null _ -> null;
+      case Literal.Bool(boolean flag) -> flag;
       // Inside JSON, the integer -0 is 0, as in the Go node. DocIDs depend on it.
-      case INT -> new NumberLiteral(literal.toString().equals("-0") ? "0" : literal.toString());
-      case FLOAT -> new NumberLiteral(((Literal.Float) literal).digits());
-      case TEXT -> ((Literal.Text) literal).value();
-      case WORD -> ((Literal.EnumValue) literal).name();
-      case VARIABLE -> ValueConverter.input(variables.apply(((Literal.Variable) literal).name()));
-      case ITEMS -> {
+      case Literal.Int(String digits) -> new NumberLiteral(digits.equals("-0") ? "0" : digits);
+      case Literal.Float(String digits) -> new NumberLiteral(digits);
+      case Literal.Text(String text) -> text;
+      case Literal.EnumValue(String name) -> name;
+      case Literal.Variable(String name) -> ValueConverter.input(variables.apply(name));
+      case Literal.ListValue(var values) -> {
         var items = new ArrayList<@Nullable Object>();
-        ((Literal.ListValue) literal).values().forEach(it -> items.add(input(it, variables)));
+        values.forEach(it -> items.add(input(it, variables)));
         yield items;
       }
-      case MEMBERS -> {
+      case Literal.ObjectValue object -> {
         var members = new LinkedHashMap<String, @Nullable Object>();
-        for (Literal.Member member : ((Literal.ObjectValue) literal).members()) {
+        for (Literal.Member member : object.members()) {
           members.put(member.name(), input(member.value(), variables));
         }
         yield members;

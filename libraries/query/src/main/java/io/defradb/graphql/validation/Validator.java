@@ -70,11 +70,12 @@ public final class Validator {
     for (Document.Definition definition : document.definitions()) {
       var walk = new DefinitionValidator(types, fragments, overlappingFields, messages);
       walks.put(definition, walk);
-      if (definition instanceof Document.Operation operation) {
-        checkNames(operation, operationNames, operationCount);
-        checkOperation(operation, walk);
-      } else {
-        checkFragment((Document.Fragment) definition, walk);
+      switch (definition) {
+        case Document.Operation operation -> {
+          checkNames(operation, operationNames, operationCount);
+          checkOperation(operation, walk);
+        }
+        case Document.Fragment fragment -> checkFragment(fragment, walk);
       }
     }
     document.operations().forEach(this::checkVariables);
@@ -213,12 +214,11 @@ public final class Validator {
 
   /** Returns how the Go node's errors show an unknown type: without its name, and often empty. */
   private static String withoutName(TypeRef type) {
-    if (type instanceof TypeRef.ListOf list) {
-      return list.element() instanceof TypeRef.Named ? "" : "[" + withoutName(list.element()) + "]";
-    }
-    return type instanceof TypeRef.NonNull nonNull && !(nonNull.inner() instanceof TypeRef.Named)
-        ? withoutName(nonNull.inner()) + "!"
-        : "";
+    return switch (type) {
+      case TypeRef.Named _, TypeRef.ListOf(TypeRef.Named _), TypeRef.NonNull(TypeRef.Named _) -> "";
+      case TypeRef.ListOf(TypeRef element) -> "[" + withoutName(element) + "]";
+      case TypeRef.NonNull(TypeRef inner) -> withoutName(inner) + "!";
+    };
   }
 
   private void checkUnusedFragments() {

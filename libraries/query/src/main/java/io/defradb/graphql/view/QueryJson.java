@@ -153,28 +153,21 @@ final class QueryJson {
   }
 
   private static JsonNode value(@Nullable Literal literal) {
-    if (literal == null) {
-      return JSON.nullNode();
-    }
-    return switch (literal.kind()) {
-      case INT -> integer(new BigInteger(((Literal.Int) literal).digits()));
-      case FLOAT -> JsonTrees.number(new BigDecimal(((Literal.Float) literal).digits()));
-      case TEXT -> JSON.textNode(((Literal.Text) literal).value());
-      case BOOL -> JSON.booleanNode(((Literal.Bool) literal).value());
-      case WORD -> JSON.textNode(((Literal.EnumValue) literal).name());
-      case ITEMS -> {
-        ArrayNode items = JSON.arrayNode();
-        ((Literal.ListValue) literal).values().forEach(item -> items.add(value(item)));
-        yield items;
+    return switch (literal) {
+      case null -> JSON.nullNode();
+      case Literal.Null _, Literal.Variable _ -> JSON.nullNode();
+      case Literal.Int(String digits) -> integer(new BigInteger(digits));
+      case Literal.Float(String digits) -> JsonTrees.number(new BigDecimal(digits));
+      case Literal.Text(String text) -> JSON.textNode(text);
+      case Literal.Bool(boolean flag) -> JSON.booleanNode(flag);
+      case Literal.EnumValue(String name) -> JSON.textNode(name);
+      case Literal.ListValue(var items) ->
+          JSON.arrayNode().addAll(items.stream().map(QueryJson::value).toList());
+      case Literal.ObjectValue(var members) -> {
+        ObjectNode object = JSON.objectNode();
+        members.forEach(member -> object.set(member.name(), value(member.value())));
+        yield object;
       }
-      case MEMBERS -> {
-        ObjectNode members = JSON.objectNode();
-        ((Literal.ObjectValue) literal)
-            .members()
-            .forEach(member -> members.set(member.name(), value(member.value())));
-        yield members;
-      }
-      case NULL, VARIABLE -> JSON.nullNode();
     };
   }
 

@@ -122,23 +122,25 @@ record ViewFields(Catalog catalog, Consumer<String> errors) {
   }
 
   private FieldKind kind(CollectionVersion source, Selection selection, List<Selection> siblings) {
-    if (selection instanceof Selection.Field field) {
-      return kind(source, field.name()).orElse(FieldKind.BOOLEAN); // Only _deleted is no field.
-    }
-    if (selection instanceof Aggregate aggregate) {
-      FieldKind input = inputKind(source, aggregate, siblings);
-      if (input == FieldKind.DATE_TIME || input == FieldKind.DECIMAL) {
-        return input;
+    return switch (selection) {
+      // Only _deleted is no field.
+      case Selection.Field field -> kind(source, field.name()).orElse(FieldKind.BOOLEAN);
+      case Aggregate aggregate -> {
+        FieldKind input = inputKind(source, aggregate, siblings);
+        if (input == FieldKind.DATE_TIME || input == FieldKind.DECIMAL) {
+          yield input;
+        }
+        boolean isFraction =
+            switch (aggregate.function()) {
+              case "_count" -> false;
+              case "_avg" -> true;
+              default -> aggregate.targets().stream().anyMatch(it -> hasFloats(source, it));
+            };
+        yield isFraction ? FieldKind.FLOAT64 : FieldKind.INT;
       }
-      boolean isFraction =
-          switch (aggregate.function()) {
-            case "_count" -> false;
-            case "_avg" -> true;
-            default -> aggregate.targets().stream().anyMatch(it -> hasFloats(source, it));
-          };
-      return isFraction ? FieldKind.FLOAT64 : FieldKind.INT;
-    }
-    return selection instanceof Similarity ? FieldKind.FLOAT64 : FieldKind.STRING;
+      case Similarity _ -> FieldKind.FLOAT64;
+      default -> FieldKind.STRING;
+    };
   }
 
   /**

@@ -22,11 +22,11 @@ final class Sum {
 
   /** Adds a number; ignores any other value. */
   void add(Value value) {
-    switch (value.type()) {
-      case INT -> addWhole(((Value.Int) value).value());
-      case FLOAT64 -> addReal(((Value.Float64) value).value());
-      case FLOAT32 -> addReal(((Value.Float32) value).value());
-      case NULL, BOOL, TEXT, LIST, MAP -> {
+    switch (value) {
+      case Value.Int(long whole) -> addWhole(whole);
+      case Value.Float64(double real) -> addReal(real);
+      case Value.Float32(float real) -> addReal(real);
+      default -> {
         // Not a number: ignored, and not counted.
       }
     }

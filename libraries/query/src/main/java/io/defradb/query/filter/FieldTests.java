@@ -23,30 +23,28 @@ public final class FieldTests {
    * @param kind kind of the tested field or element
    */
   public static ValueTest of(FieldKind kind, Condition condition, ComparisonRules rules) {
-    if (condition instanceof Condition.Compare compare) {
-      return comparison(kind, compare, rules);
-    }
-    if (condition instanceof Condition.Elements elements) {
-      FieldKind elementKind = kind.element() == null ? kind : kind.element();
-      return FilterOperators.quantifier(elements.quantifier())
-          .over(of(elementKind, elements.element(), rules));
-    }
-    if (condition instanceof Condition.AtPath inside) {
-      ValueTest test = of(kind, inside.condition(), rules);
-      return value -> {
-        Value below = at(value, inside.path());
-        return below != null && test.matches(below);
-      };
-    }
-    if (condition instanceof Condition.All all) {
-      return conjunction(each(kind, all.parts(), rules));
-    }
-    if (condition instanceof Condition.Any any) {
-      List<ValueTest> tests = each(kind, any.parts(), rules);
-      return value -> isAnyMatching(tests, value);
-    }
-    ValueTest negated = of(kind, ((Condition.None) condition).part(), rules);
-    return value -> !negated.matches(value);
+    return switch (condition) {
+      case Condition.Compare compare -> comparison(kind, compare, rules);
+      case Condition.Elements(String quantifier, Condition element) ->
+          FilterOperators.quantifier(quantifier)
+              .over(of(kind.element() == null ? kind : kind.element(), element, rules));
+      case Condition.AtPath(List<String> path, Condition inside) -> {
+        ValueTest test = of(kind, inside, rules);
+        yield value -> {
+          Value below = at(value, path);
+          return below != null && test.matches(below);
+        };
+      }
+      case Condition.All(var parts) -> conjunction(each(kind, parts, rules));
+      case Condition.Any(var parts) -> {
+        List<ValueTest> tests = each(kind, parts, rules);
+        yield value -> isAnyMatching(tests, value);
+      }
+      case Condition.None(Condition part) -> {
+        ValueTest negated = of(kind, part, rules);
+        yield value -> !negated.matches(value);
+      }
+    };
   }
 
   /**

@@ -31,14 +31,12 @@ public final class FilterTests {
   }
 
   private static Predicate<Function<String, Value>> ofLeaf(
-      Map<String, FieldKind> kinds, Filter leaf, ComparisonRules rules) {
-    if (leaf instanceof Filter.OnField field) {
-      return onField(kinds.get(field.name()), field, rules);
-    }
-    throw notOwn(
-        leaf instanceof Filter.OnRelation related
-            ? related.name()
-            : ((Filter.OnAlias) leaf).alias());
+      Map<String, FieldKind> kinds, Filter.Leaf leaf, ComparisonRules rules) {
+    return switch (leaf) {
+      case Filter.OnField field -> onField(kinds.get(field.name()), field, rules);
+      case Filter.OnRelation related -> throw notOwn(related.name());
+      case Filter.OnAlias alias -> throw notOwn(alias.alias());
+    };
   }
 
   private static Predicate<Function<String, Value>> onField(
@@ -64,18 +62,14 @@ public final class FilterTests {
    * value.
    */
   private static void requireTestable(FieldKind kind, Condition condition, ComparisonRules rules) {
-    if (condition instanceof Condition.Compare) {
-      FieldTests.of(kind, condition, rules).matches(Value.NULL);
-    } else if (condition instanceof Condition.Elements elements) {
-      requireTestable(kind.element() == null ? kind : kind.element(), elements.element(), rules);
-    } else if (condition instanceof Condition.AtPath inside) {
-      requireTestable(kind, inside.condition(), rules);
-    } else if (condition instanceof Condition.All all) {
-      all.parts().forEach(part -> requireTestable(kind, part, rules));
-    } else if (condition instanceof Condition.Any any) {
-      any.parts().forEach(part -> requireTestable(kind, part, rules));
-    } else {
-      requireTestable(kind, ((Condition.None) condition).part(), rules);
+    switch (condition) {
+      case Condition.Compare _ -> FieldTests.of(kind, condition, rules).matches(Value.NULL);
+      case Condition.Elements(_, Condition element) ->
+          requireTestable(kind.element() == null ? kind : kind.element(), element, rules);
+      case Condition.AtPath(_, Condition inside) -> requireTestable(kind, inside, rules);
+      case Condition.All(var parts) -> parts.forEach(part -> requireTestable(kind, part, rules));
+      case Condition.Any(var parts) -> parts.forEach(part -> requireTestable(kind, part, rules));
+      case Condition.None(Condition part) -> requireTestable(kind, part, rules);
     }
   }
 }

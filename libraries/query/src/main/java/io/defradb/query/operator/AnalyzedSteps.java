@@ -31,43 +31,39 @@ final class AnalyzedSteps {
           .with("candidates", names)
           .opaque();
     }
-    return switch (node.kind()) {
-      case SCAN -> new AnalyzedStep("scan").on(((PlanNode.Scan) node).collection());
-      case DOC_ID_LOOKUP ->
-          new AnalyzedStep("docIdLookup").on(((PlanNode.DocIdLookup) node).collection());
-      case KEY_LOOKUP -> new AnalyzedStep("keyLookup").on(((PlanNode.KeyLookup) node).collection());
-      case INDEX_LOOKUP -> {
-        var lookup = (PlanNode.IndexLookup) node;
-        yield new AnalyzedStep("indexLookup")
-            .on(lookup.collection())
-            .with("index", lookup.index().name());
-      }
-      case INDEX_RANGE ->
-          new AnalyzedStep("indexRange").on(((PlanNode.IndexRange) node).collection());
-      case ORDERED_RANGE -> new AnalyzedStep("indexOrder").on(estimated.get(0));
-      case RELATED_RANGE ->
+    return switch (node) {
+      case PlanNode.Scan scan -> new AnalyzedStep("scan").on(scan.collection());
+      case PlanNode.DocIdLookup lookup -> new AnalyzedStep("docIdLookup").on(lookup.collection());
+      case PlanNode.KeyLookup lookup -> new AnalyzedStep("keyLookup").on(lookup.collection());
+      case PlanNode.IndexLookup(var collection, var index, _) ->
+          new AnalyzedStep("indexLookup").on(collection).with("index", index.name());
+      case PlanNode.IndexRange range -> new AnalyzedStep("indexRange").on(range.collection());
+      case PlanNode.OrderedRange _ -> new AnalyzedStep("indexOrder").on(estimated.getFirst());
+      case PlanNode.RelatedRange list ->
           new AnalyzedStep("rangeJoin")
-              .with("relation", ((PlanNode.RelatedRange) node).relation().name())
-              .on(estimated.get(0))
+              .with("relation", list.relation().name())
+              .on(estimated.getFirst())
               .planning();
-      case SEMI_JOIN -> new AnalyzedStep("semiJoin").on(estimated.get(0)).planning();
-      case GROUP_HEADS -> new AnalyzedStep("indexGroups").on(estimated.get(0)).planning();
-      case GROUP_PAGE -> new AnalyzedStep("groupPage").on(estimated.get(0)).planning();
-      case AS_OF -> new AnalyzedStep("asOf").on(((PlanNode.AsOf) node).collection());
-      case VIEW -> new AnalyzedStep("view").on(((PlanNode.View) node).view());
-      case KEPT_VIEW ->
-          new AnalyzedStep("materializedView").on(((PlanNode.MaterializedView) node).view());
-      case RELATED -> throw new IllegalArgumentException("a join is described by its relation");
-      case GROUP_MEMBERS, DEALT -> new AnalyzedStep("groupMembers");
-      case COMMIT_SCAN -> new AnalyzedStep("commits").onAnyOf(analysis.catalog().all());
-      case DOCUMENT_COMMITS -> new AnalyzedStep("commits");
-      case FILTER -> new AnalyzedStep("filter");
-      case SORT -> {
-        long wanted = ((PlanNode.Sort) node).rowsWanted();
-        yield wanted > 0 ? new AnalyzedStep("sort").with("top", wanted) : new AnalyzedStep("sort");
-      }
-      case LIMIT -> new AnalyzedStep("limit");
-      case GROUP -> new AnalyzedStep("group");
+      case PlanNode.SemiJoin _ -> new AnalyzedStep("semiJoin").on(estimated.getFirst()).planning();
+      case PlanNode.GroupHeads _ ->
+          new AnalyzedStep("indexGroups").on(estimated.getFirst()).planning();
+      case PlanNode.GroupPage _ ->
+          new AnalyzedStep("groupPage").on(estimated.getFirst()).planning();
+      case PlanNode.AsOf asOf -> new AnalyzedStep("asOf").on(asOf.collection());
+      case PlanNode.View(var view, _) -> new AnalyzedStep("view").on(view);
+      case PlanNode.MaterializedView(var view) -> new AnalyzedStep("materializedView").on(view);
+      case PlanNode.Related _ ->
+          throw new IllegalArgumentException("a join is described by its relation");
+      case PlanNode.GroupMembers _, PlanNode.GroupSelectionRows _ ->
+          new AnalyzedStep("groupMembers");
+      case PlanNode.CommitScan _ -> new AnalyzedStep("commits").onAnyOf(analysis.catalog().all());
+      case PlanNode.DocumentCommits _ -> new AnalyzedStep("commits");
+      case PlanNode.Filter _ -> new AnalyzedStep("filter");
+      case PlanNode.Sort(_, _, long wanted) when wanted > 0 ->
+          new AnalyzedStep("sort").with("top", wanted);
+      case PlanNode.Sort _ -> new AnalyzedStep("sort");
+      case PlanNode.Limit _ -> new AnalyzedStep("limit");
+      case PlanNode.Group _ -> new AnalyzedStep("group");
     };
   }
 
@@ -90,29 +86,25 @@ final class AnalyzedSteps {
   }
 
   private static Stream<ValueRange> ranges(PlanNode node) {
-    if (node instanceof PlanNode.OrderedRange ordered) {
-      return Stream.concat(
-          ordered.parts().stream().map(PlanNode.OrderedPart::range), ordered.alternatives().all());
-    }
-    if (node instanceof PlanNode.GroupPage page) {
-      return Stream.of(page.range());
-    }
-    if (node instanceof PlanNode.GroupHeads heads) {
-      return heads.ranges().stream();
-    }
-    return node instanceof PlanNode.Filter filter
-            && filter.source() instanceof PlanNode.IndexRange range
-        ? range.ranges().all()
-        : Stream.empty();
+    return switch (node) {
+      case PlanNode.OrderedRange ordered ->
+          Stream.concat(
+              ordered.parts().stream().map(PlanNode.OrderedPart::range),
+              ordered.alternatives().all());
+      case PlanNode.GroupPage page -> Stream.of(page.range());
+      case PlanNode.GroupHeads heads -> heads.ranges().stream();
+      case PlanNode.Filter(PlanNode.IndexRange range, _) -> range.ranges().all();
+      default -> Stream.empty();
+    };
   }
 
   /** Returns a text that plans share if they differ only in their values. */
   static String shape(PlanNode node) {
     PlanNode leaf = RowSelection.of(node).input();
     PlanNode plain = leaf instanceof PlanNode.IndexRange range ? range.fallback() : leaf;
-    return node.kind()
+    return node.getClass().getName()
         + " "
-        + leaf.kind()
+        + leaf.getClass().getName()
         + (plain instanceof PlanNode.Scan scan ? " " + scan.collection().name() : "");
   }
 

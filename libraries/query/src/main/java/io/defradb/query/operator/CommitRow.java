@@ -69,30 +69,29 @@ final class CommitRow extends Row {
 
   /** Returns the field name: {@code _C} for a composite commit, null for a collection's. */
   static @Nullable String fieldName(Delta delta) {
-    if (delta instanceof Delta.Lww lww) {
-      return lww.fieldName();
-    }
-    if (delta instanceof Delta.Counter counter) {
-      return counter.fieldName();
-    }
-    return delta instanceof Delta.Composite ? COMPOSITE : null;
+    return switch (delta) {
+      case Delta.Lww lww -> lww.fieldName();
+      case Delta.Counter counter -> counter.fieldName();
+      case Delta.Composite _ -> COMPOSITE;
+      case Delta.Collection _ -> null;
+    };
   }
 
   static @Nullable String docIdText(Delta delta) {
-    if (delta instanceof Delta.Lww lww) {
-      return lww.docId().text();
-    }
-    if (delta instanceof Delta.Counter counter) {
-      return counter.docId().text();
-    }
-    return delta instanceof Delta.Composite composite ? composite.docId().text() : null;
+    return switch (delta) {
+      case Delta.Lww lww -> lww.docId().text();
+      case Delta.Counter counter -> counter.docId().text();
+      case Delta.Composite composite -> composite.docId().text();
+      case Delta.Collection _ -> null;
+    };
   }
 
   private static @Nullable Bytes data(Delta delta) {
-    if (delta instanceof Delta.Lww lww) {
-      return lww.data();
-    }
-    return delta instanceof Delta.Counter counter ? counter.data() : null;
+    return switch (delta) {
+      case Delta.Lww lww -> lww.data();
+      case Delta.Counter counter -> counter.data();
+      case Delta.Composite _, Delta.Collection _ -> null;
+    };
   }
 
   static @Nullable String base64(@Nullable Bytes bytes) {

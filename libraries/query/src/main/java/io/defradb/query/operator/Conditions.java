@@ -16,16 +16,14 @@ final class Conditions {
   }
 
   boolean isMet(RowCondition condition, Row row) {
-    return switch (condition.kind()) {
-      case ALL -> holdAll((RowCondition.All) condition, row);
-      case ANY -> holdAny((RowCondition.Any) condition, row);
-      case NOT -> !isMet(((RowCondition.Not) condition).part(), row);
-      case VALUE -> holdsValue((RowCondition.OnValue) condition, row);
-      case RELATED -> executionContext.semiJoins().has((RowCondition.HasRelated) condition, row);
-      case SHOWN ->
-          executionContext
-              .selectedRelatedConditions()
-              .has((RowCondition.HasSelectedRelated) condition, row);
+    return switch (condition) {
+      case RowCondition.OnValue onValue -> holdsValue(onValue, row);
+      case RowCondition.All all -> holdAll(all, row);
+      case RowCondition.Any any -> holdAny(any, row);
+      case RowCondition.Not(RowCondition part) -> !isMet(part, row);
+      case RowCondition.HasRelated related -> executionContext.semiJoins().has(related, row);
+      case RowCondition.HasSelectedRelated selected ->
+          executionContext.selectedRelatedConditions().has(selected, row);
     };
   }
 

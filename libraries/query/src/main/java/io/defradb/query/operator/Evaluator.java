@@ -43,18 +43,18 @@ final class Evaluator {
   }
 
   Value evaluate(Expression expression, Row row) {
-    return switch (expression.kind()) {
-      case FIELD -> row.value(((Expression.Field) expression).index());
-      case RELATED_ID -> relatedId((Expression.RelatedId) expression, row);
-      case THROUGH -> through((Expression.RelatedValue) expression, row);
-      case OF_FIRST -> ofFirst((Expression.FirstRelatedValue) expression, row);
-      case POSITION_IN -> position((Expression.PositionIn) expression, row);
-      case FIRST_ELEMENT -> firstElement((Expression.FirstElement) expression, row);
-      case JSON_LEAF -> leaf((Expression.JsonLeaf) expression, row);
-      case INDEX_POSITION -> indexPosition((Expression.IndexPosition) expression, row);
-      case TIME_BUCKET -> bucketStart((Expression.BucketStart) expression, row);
-      case AGGREGATE -> aggregate((Expression.Aggregated) expression, row);
-      case SIMILARITY -> similarity((Expression.DotProduct) expression, row);
+    return switch (expression) {
+      case Expression.Field field -> row.value(field.index());
+      case Expression.RelatedId id -> relatedId(id, row);
+      case Expression.RelatedValue related -> through(related, row);
+      case Expression.FirstRelatedValue first -> ofFirst(first, row);
+      case Expression.PositionIn position -> position(position, row);
+      case Expression.FirstElement first -> firstElement(first, row);
+      case Expression.JsonLeaf leaf -> leaf(leaf, row);
+      case Expression.IndexPosition position -> indexPosition(position, row);
+      case Expression.BucketStart start -> bucketStart(start, row);
+      case Expression.Aggregated aggregated -> aggregate(aggregated, row);
+      case Expression.DotProduct product -> similarity(product, row);
     };
   }
 
@@ -102,10 +102,11 @@ final class Evaluator {
   private Value position(Expression.PositionIn expression, Row row) {
     Value value = evaluate(expression.inner(), row);
     FieldKind kind = expression.inner().valueKind();
-    boolean isOfElements = kind.element() != null && value instanceof Value.Items;
+    List<Value> listed =
+        kind.element() != null && value instanceof Value.Items(var items) ? items : List.of(value);
     Map<Value, Integer> positions = listPositions.computeIfAbsent(expression, Evaluator::positions);
     int first = expression.values().size();
-    for (Value it : isOfElements ? ((Value.Items) value).values() : List.of(value)) {
+    for (Value it : listed) {
       first = Math.min(first, positions.getOrDefault(it, first));
     }
     return new Value.Int(first);
@@ -201,11 +202,11 @@ final class Evaluator {
   }
 
   void add(AggregateTarget target, Row row, Accumulator accumulator) {
-    switch (target.kind()) {
-      case ROWS -> addRows((AggregateTarget.Rows) target, row, accumulator);
-      case COLLECTION -> addCollection((AggregateTarget.WholeCollection) target, accumulator);
-      case ELEMENTS -> addElements((AggregateTarget.Elements) target, row, accumulator);
-      case LINKS -> addLinks(row, accumulator);
+    switch (target) {
+      case AggregateTarget.Rows rows -> addRows(rows, row, accumulator);
+      case AggregateTarget.WholeCollection whole -> addCollection(whole, accumulator);
+      case AggregateTarget.Elements elements -> addElements(elements, row, accumulator);
+      case AggregateTarget.Links _ -> addLinks(row, accumulator);
     }
   }
 

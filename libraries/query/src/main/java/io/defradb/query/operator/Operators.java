@@ -42,46 +42,36 @@ final class Operators {
   }
 
   private Operator create(PlanNode node, Row above) {
-    return switch (node.kind()) {
-      case SCAN -> scan((PlanNode.Scan) node);
-      case DOC_ID_LOOKUP ->
+    return switch (node) {
+      case PlanNode.Scan scan -> scan(scan);
+      case PlanNode.DocIdLookup lookup ->
           new DocIdLookupOperator(
-              executionContext.transaction(),
-              executionContext.documents(),
-              (PlanNode.DocIdLookup) node);
-      case INDEX_LOOKUP ->
-          new IndexLookupOperator(executionContext.documents(), (PlanNode.IndexLookup) node);
-      case KEY_LOOKUP -> {
-        var lookup = (PlanNode.KeyLookup) node;
-        yield new DocumentOperator(
-            executionContext.documents().byKey(lookup.collection(), lookup.key()));
-      }
-      case INDEX_RANGE -> range((PlanNode.IndexRange) node, above);
-      case ORDERED_RANGE ->
-          OrderedRangeOperator.open((PlanNode.OrderedRange) node, executionContext);
-      case AS_OF -> asOf((PlanNode.AsOf) node);
-      case VIEW -> new ViewOperator(executionContext, (PlanNode.View) node);
-      case KEPT_VIEW -> executionContext.open((PlanNode.MaterializedView) node);
-      case RELATED -> executionContext.related().open(((PlanNode.Related) node).relation(), above);
-      case RELATED_RANGE -> {
-        var list = (PlanNode.RelatedRange) node;
-        yield chosen(executionContext.related().choose(list, above), list.fallback(), above);
-      }
-      case SEMI_JOIN -> {
-        var join = (PlanNode.SemiJoin) node;
-        yield chosen(executionContext.semiJoins().choose(join), join.fallback(), above);
-      }
-      case GROUP_HEADS -> new GroupHeadsOperator((PlanNode.GroupHeads) node, executionContext);
-      case GROUP_PAGE -> new GroupPageOperator((PlanNode.GroupPage) node, executionContext);
-      case GROUP_MEMBERS ->
+              executionContext.transaction(), executionContext.documents(), lookup);
+      case PlanNode.IndexLookup lookup ->
+          new IndexLookupOperator(executionContext.documents(), lookup);
+      case PlanNode.KeyLookup(var collection, var key) ->
+          new DocumentOperator(executionContext.documents().byKey(collection, key));
+      case PlanNode.IndexRange range -> range(range, above);
+      case PlanNode.OrderedRange ordered -> OrderedRangeOperator.open(ordered, executionContext);
+      case PlanNode.AsOf asOf -> asOf(asOf);
+      case PlanNode.View view -> new ViewOperator(executionContext, view);
+      case PlanNode.MaterializedView view -> executionContext.open(view);
+      case PlanNode.Related(var relation) -> executionContext.related().open(relation, above);
+      case PlanNode.RelatedRange list ->
+          chosen(executionContext.related().choose(list, above), list.fallback(), above);
+      case PlanNode.SemiJoin join ->
+          chosen(executionContext.semiJoins().choose(join), join.fallback(), above);
+      case PlanNode.GroupHeads heads -> new GroupHeadsOperator(heads, executionContext);
+      case PlanNode.GroupPage page -> new GroupPageOperator(page, executionContext);
+      case PlanNode.GroupMembers _ ->
           above instanceof AllMembers members ? members.open() : rows(Collections.emptyIterator());
-      case DEALT -> rows(above.assigned(((PlanNode.GroupSelectionRows) node).slot()).iterator());
-      case COMMIT_SCAN -> rows(executionContext.scanCommits((PlanNode.CommitScan) node));
-      case DOCUMENT_COMMITS -> rows(executionContext.commits().ofDocument(above));
-      case FILTER -> filter((PlanNode.Filter) node, above);
-      case SORT -> sort((PlanNode.Sort) node, above);
-      case LIMIT -> limit((PlanNode.Limit) node, above);
-      case GROUP -> new GroupOperator((PlanNode.Group) node, above, executionContext);
+      case PlanNode.GroupSelectionRows(int slot) -> rows(above.assigned(slot).iterator());
+      case PlanNode.CommitScan scan -> rows(executionContext.scanCommits(scan));
+      case PlanNode.DocumentCommits _ -> rows(executionContext.commits().ofDocument(above));
+      case PlanNode.Filter filter -> filter(filter, above);
+      case PlanNode.Sort sort -> sort(sort, above);
+      case PlanNode.Limit limit -> limit(limit, above);
+      case PlanNode.Group group -> new GroupOperator(group, above, executionContext);
     };
   }
 

@@ -48,17 +48,19 @@ final class ReadCosts {
    */
   @Nullable Found open(CollectionVersion collection, Ranges ranges) {
     CollectionRanges indexes = executionContext.ranges(collection);
-    if (ranges instanceof Ranges.One one) {
-      executionContext.transaction().check();
-      RangeReader reader = indexes.open(one.range());
-      return reader == null
-          ? null
-          : new Found(List.of(one.range()), List.of(reader), reader.size());
-    }
-    if (ranges instanceof Ranges.Choice choice) {
-      return options(collection, choice).stream().findFirst().orElse(null);
-    }
-    List<Ranges> parts = ((Ranges.Union) ranges).parts();
+    return switch (ranges) {
+      case Ranges.One(ValueRange range) -> {
+        executionContext.transaction().check();
+        RangeReader reader = indexes.open(range);
+        yield reader == null ? null : new Found(List.of(range), List.of(reader), reader.size());
+      }
+      case Ranges.Choice choice -> options(collection, choice).stream().findFirst().orElse(null);
+      case Ranges.Union(var parts) -> union(collection, indexes, parts);
+    };
+  }
+
+  private @Nullable Found union(
+      CollectionVersion collection, CollectionRanges indexes, List<Ranges> parts) {
     if (parts.size() > CollectionRanges.FEW
         && parts.size() > indexes.collectionSize() / RANGE_COST) {
       return null;
@@ -89,32 +91,21 @@ final class ReadCosts {
   /** Estimates the documents that a plan over a collection reads if no limit ends it. */
   long of(PlanNode plan) {
     PlanNode leaf = RowSelection.of(plan).input();
-    if (leaf instanceof PlanNode.KeyLookup || isSmallLookup(leaf)) {
-      return 1;
-    }
-    if (leaf instanceof PlanNode.DocIdLookup lookup) {
-      return lookup.docIds().size();
-    }
-    if (leaf instanceof PlanNode.IndexLookup lookup) {
-      CollectionVersion collection = lookup.collection();
-      var range =
-          new Ranges.One(
-              ValueRange.of(
-                  collection, ValueRange.fieldsOf(collection, lookup.index()), lookup.values()));
-      return size(collection, range);
-    }
-    if (leaf instanceof PlanNode.IndexRange range) {
-      return size(range.collection(), range.ranges());
-    }
-    if (leaf instanceof PlanNode.OrderedRange ordered) {
-      return of(ordered.sort());
-    }
-    if (leaf instanceof PlanNode.SemiJoin join) {
-      return of(executionContext.semiJoins().choose(join));
-    }
-    return leaf instanceof PlanNode.Scan scan
-        ? executionContext.ranges(scan.collection()).collectionSize()
-        : RangeReader.UNKNOWN;
+    return switch (leaf) {
+      case PlanNode.KeyLookup _ -> 1;
+      case PlanNode _ when isSmallLookup(leaf) -> 1;
+      case PlanNode.DocIdLookup lookup -> lookup.docIds().size();
+      case PlanNode.IndexLookup(var collection, var index, var values) ->
+          size(
+              collection,
+              new Ranges.One(
+                  ValueRange.of(collection, ValueRange.fieldsOf(collection, index), values)));
+      case PlanNode.IndexRange range -> size(range.collection(), range.ranges());
+      case PlanNode.OrderedRange ordered -> of(ordered.sort());
+      case PlanNode.SemiJoin join -> of(executionContext.semiJoins().choose(join));
+      case PlanNode.Scan scan -> executionContext.ranges(scan.collection()).collectionSize();
+      default -> RangeReader.UNKNOWN;
+    };
   }
 
   private long size(CollectionVersion collection, Ranges ranges) {

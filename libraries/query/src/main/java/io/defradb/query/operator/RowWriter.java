@@ -55,19 +55,15 @@ final class RowWriter {
   }
 
   private void write(Output output, Row row, JsonWriter out) {
-    switch (output.kind()) {
-      case FIELD -> {
-        Output.StoredField field = (Output.StoredField) output;
-        row.writeValue(field.index(), field.valueKind(), out);
-      }
-      case VALUE ->
-          out.value(
-              executionContext.evaluator().evaluate(((Output.Computed) output).expression(), row));
-      case TEXT -> out.string(((Output.FixedText) output).text());
-      case OBJECTS -> writeAll(((Output.Objects) output).plan(), row, out);
-      case OBJECT -> writeFirst(((Output.SingleObject) output).plan(), row, out);
-      case LINKS -> writeLinks(((Output.Links) output).parts(), row.commit(), out);
-      case SIGNATURE -> writeSignature(((Output.Signature) output).parts(), row.commit(), out);
+    switch (output) {
+      case Output.StoredField field -> row.writeValue(field.index(), field.valueKind(), out);
+      case Output.Computed(_, var expression) ->
+          out.value(executionContext.evaluator().evaluate(expression, row));
+      case Output.FixedText(_, String text) -> out.string(text);
+      case Output.Objects(_, var plan) -> writeAll(plan, row, out);
+      case Output.SingleObject(_, var plan) -> writeFirst(plan, row, out);
+      case Output.Links(_, var parts) -> writeLinks(parts, row.commit(), out);
+      case Output.Signature(_, var parts) -> writeSignature(parts, row.commit(), out);
     }
   }
 

@@ -94,15 +94,16 @@ final class ViewValues {
   }
 
   private static Value json(Value value) {
-    if (value instanceof Value.Items items) {
-      return new Value.Items(each(FieldKind.JSON, items.values()));
-    }
-    if (value instanceof Value.Fields fields) {
-      var members = new TreeMap<String, Value>();
-      fields.values().forEach((name, member) -> members.put(name, json(member)));
-      return new Value.Fields(members);
-    }
-    return value instanceof Value.Int ? new Value.Float64(number(value)) : value;
+    return switch (value) {
+      case Value.Items(var items) -> new Value.Items(each(FieldKind.JSON, items));
+      case Value.Fields(var fields) -> {
+        var members = new TreeMap<String, Value>();
+        fields.forEach((name, member) -> members.put(name, json(member)));
+        yield new Value.Fields(members);
+      }
+      case Value.Int(long whole) -> new Value.Float64((double) whole);
+      default -> value;
+    };
   }
 
   private static boolean isNumber(Value value) {

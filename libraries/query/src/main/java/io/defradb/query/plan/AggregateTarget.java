@@ -10,16 +10,6 @@ import org.jspecify.annotations.Nullable;
  * elements, or a commit's links.
  */
 public sealed interface AggregateTarget {
-  /** The kinds of targets, for exhaustive switches. */
-  enum Kind {
-    ROWS,
-    COLLECTION,
-    ELEMENTS,
-    LINKS
-  }
-
-  Kind kind();
-
   /** Returns whether the values come from the members of the enclosing group. */
   default boolean isOfMembers() {
     if (!(this instanceof Rows rows)) {
@@ -46,12 +36,7 @@ public sealed interface AggregateTarget {
    *
    * @param value the aggregated value of each row; null if rows are only counted
    */
-  record Rows(PlanNode rows, @Nullable Expression value) implements AggregateTarget {
-    @Override
-    public Kind kind() {
-      return Kind.ROWS;
-    }
-  }
+  record Rows(PlanNode rows, @Nullable Expression value) implements AggregateTarget {}
 
   /**
    * The number of documents of a collection, counted without reading them.
@@ -59,12 +44,7 @@ public sealed interface AggregateTarget {
    * @param limit maximum number of counted documents, from the offset on
    */
   record WholeCollection(CollectionVersion collection, long offset, long limit)
-      implements AggregateTarget {
-    @Override
-    public Kind kind() {
-      return Kind.COLLECTION;
-    }
-  }
+      implements AggregateTarget {}
 
   /**
    * The elements of an array field.
@@ -79,18 +59,8 @@ public sealed interface AggregateTarget {
       ASCENDING,
       DESCENDING
     }
-
-    @Override
-    public Kind kind() {
-      return Kind.ELEMENTS;
-    }
   }
 
   /** The links of a commit. */
-  record Links() implements AggregateTarget {
-    @Override
-    public Kind kind() {
-      return Kind.LINKS;
-    }
-  }
+  record Links() implements AggregateTarget {}
 }

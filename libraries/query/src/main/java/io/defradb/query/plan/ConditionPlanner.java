@@ -101,28 +101,30 @@ final class ConditionPlanner {
 
   private RowCondition ofLeaf(
       CollectionVersion collection,
-      Filter leaf,
+      Filter.Leaf leaf,
       Map<String, Expression> aliases,
       List<Selection> selections) {
-    if (leaf instanceof Filter.OnField field) {
-      Expression expression = fieldResolver.of(collection, field.name());
-      fieldResolver
-          .keyedRelation(collection, field.name())
-          .filter(it -> it.target().identity().hasKey())
-          .ifPresent(relation -> requireDocIds(relation, field.condition()));
-      RowCondition test = context.onValue(expression, field.path(), field.condition());
-      return expression instanceof Expression.RelatedId id
-          ? withJoin(collection, id.relation(), field.condition(), test)
-          : test;
-    }
-    if (leaf instanceof Filter.OnAlias alias) {
-      Expression expression = aliases.get(alias.alias());
-      if (expression == null) {
-        throw FieldResolver.notFound(alias.alias());
+    return switch (leaf) {
+      case Filter.OnField(String name, var path, var condition) -> {
+        Expression expression = fieldResolver.of(collection, name);
+        fieldResolver
+            .keyedRelation(collection, name)
+            .filter(it -> it.target().identity().hasKey())
+            .ifPresent(relation -> requireDocIds(relation, condition));
+        RowCondition test = context.onValue(expression, path, condition);
+        yield expression instanceof Expression.RelatedId(Relation relation)
+            ? withJoin(collection, relation, condition, test)
+            : test;
       }
-      return context.onValue(expression, List.of(), alias.condition());
-    }
-    return related(collection, (Filter.OnRelation) leaf, selections);
+      case Filter.OnAlias(String alias, var condition) -> {
+        Expression expression = aliases.get(alias);
+        if (expression == null) {
+          throw FieldResolver.notFound(alias);
+        }
+        yield context.onValue(expression, List.of(), condition);
+      }
+      case Filter.OnRelation relation -> related(collection, relation, selections);
+    };
   }
 
   /**

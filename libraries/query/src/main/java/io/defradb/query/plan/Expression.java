@@ -14,23 +14,6 @@ import java.util.Set;
  * document's field or an aggregate. Immutable.
  */
 public sealed interface Expression {
-  /** The kinds of expressions, for exhaustive switches. */
-  enum Kind {
-    FIELD,
-    RELATED_ID,
-    THROUGH,
-    OF_FIRST,
-    POSITION_IN,
-    FIRST_ELEMENT,
-    JSON_LEAF,
-    INDEX_POSITION,
-    TIME_BUCKET,
-    AGGREGATE,
-    SIMILARITY
-  }
-
-  Kind kind();
-
   /** Returns the kind of the values, which decides how they compare and print. */
   FieldKind valueKind();
 
@@ -63,20 +46,10 @@ public sealed interface Expression {
           index,
           index == DOC_ID ? FieldKind.ID : collection.valueKind(collection.fields().get(index)));
     }
-
-    @Override
-    public Kind kind() {
-      return Kind.FIELD;
-    }
   }
 
   /** The DocID of the related document, for a relation whose key is stored on the other side. */
   record RelatedId(Relation relation) implements Expression {
-    @Override
-    public Kind kind() {
-      return Kind.RELATED_ID;
-    }
-
     @Override
     public FieldKind valueKind() {
       return FieldKind.ID;
@@ -85,11 +58,6 @@ public sealed interface Expression {
 
   /** {@code inner} of the single related document; null without one. */
   record RelatedValue(Relation relation, Expression inner) implements Expression {
-    @Override
-    public Kind kind() {
-      return Kind.THROUGH;
-    }
-
     @Override
     public FieldKind valueKind() {
       return inner.valueKind();
@@ -108,11 +76,6 @@ public sealed interface Expression {
     }
 
     @Override
-    public Kind kind() {
-      return Kind.OF_FIRST;
-    }
-
-    @Override
     public FieldKind valueKind() {
       return inner.valueKind();
     }
@@ -128,11 +91,6 @@ public sealed interface Expression {
     }
 
     @Override
-    public Kind kind() {
-      return Kind.POSITION_IN;
-    }
-
-    @Override
     public FieldKind valueKind() {
       return FieldKind.INT;
     }
@@ -143,11 +101,6 @@ public sealed interface Expression {
    * test}, or the greatest in a descending index; null without one.
    */
   record FirstElement(Expression list, ValueTest test, boolean isGreatest) implements Expression {
-    @Override
-    public Kind kind() {
-      return Kind.FIRST_ELEMENT;
-    }
-
     @Override
     public FieldKind valueKind() {
       FieldKind element = list.valueKind().element();
@@ -174,11 +127,6 @@ public sealed interface Expression {
     }
 
     @Override
-    public Kind kind() {
-      return Kind.JSON_LEAF;
-    }
-
-    @Override
     public FieldKind valueKind() {
       return part == Part.VALUE ? FieldKind.JSON : FieldKind.INT;
     }
@@ -187,11 +135,6 @@ public sealed interface Expression {
   /** A text that sorts like the document's entry among the stored entries of an index. */
   record IndexPosition(CollectionVersion collection, IndexDescription index) implements Expression {
     @Override
-    public Kind kind() {
-      return Kind.INDEX_POSITION;
-    }
-
-    @Override
     public FieldKind valueKind() {
       return FieldKind.STRING;
     }
@@ -199,11 +142,6 @@ public sealed interface Expression {
 
   /** The start of the bucket that contains a time, in seconds since 1970; null without a time. */
   record BucketStart(Field time, TimeBucket bucket) implements Expression {
-    @Override
-    public Kind kind() {
-      return Kind.TIME_BUCKET;
-    }
-
     @Override
     public FieldKind valueKind() {
       return FieldKind.INT;
@@ -222,11 +160,6 @@ public sealed interface Expression {
     }
 
     @Override
-    public Kind kind() {
-      return Kind.AGGREGATE;
-    }
-
-    @Override
     public FieldKind valueKind() {
       return targets.isEmpty() ? FieldKind.FLOAT64 : targets.get(0).valueKind();
     }
@@ -239,11 +172,6 @@ public sealed interface Expression {
   record DotProduct(int slot, int fieldIndex, List<Double> vector) implements Expression {
     public DotProduct {
       vector = List.copyOf(vector);
-    }
-
-    @Override
-    public Kind kind() {
-      return Kind.SIMILARITY;
     }
 
     @Override

@@ -49,17 +49,13 @@ public final class Grouping {
   }
 
   private static void checkGrouped(List<String> groupBy, Selection selection) {
-    if (selection instanceof Selection.Field field && !isKey(field.name(), groupBy)) {
-      throw noKey(field.name());
-    }
-    if (selection instanceof Select select) {
-      requireOfGroup(select.name(), groupBy);
-    }
-    if (selection instanceof Aggregate aggregate) {
-      aggregate.targets().forEach(it -> requireOfGroup(it.host(), groupBy));
-    }
-    if (selection instanceof CommitSelect commits && !isGroup(commits)) {
-      throw noKey("_version");
+    switch (selection) {
+      case Selection.Field(_, String name) when !isKey(name, groupBy) -> throw noKey(name);
+      case Select select -> requireOfGroup(select.name(), groupBy);
+      case Aggregate aggregate ->
+          aggregate.targets().forEach(it -> requireOfGroup(it.host(), groupBy));
+      case CommitSelect commits when !isGroup(commits) -> throw noKey("_version");
+      default -> {}
     }
   }
 

@@ -8,69 +8,26 @@ import java.util.List;
  * field, a computed value or nested objects.
  */
 public sealed interface Output {
-  /** The kinds of outputs, for exhaustive switches. */
-  enum Kind {
-    FIELD,
-    VALUE,
-    TEXT,
-    OBJECTS,
-    OBJECT,
-    LINKS,
-    SIGNATURE
-  }
-
-  Kind kind();
-
   /** Returns the key in the response. */
   String name();
 
   /** A stored field, copied from its CBOR. */
-  record StoredField(String name, int index, FieldKind valueKind) implements Output {
-    @Override
-    public Kind kind() {
-      return Kind.FIELD;
-    }
-  }
+  record StoredField(String name, int index, FieldKind valueKind) implements Output {}
 
-  record Computed(String name, Expression expression) implements Output {
-    @Override
-    public Kind kind() {
-      return Kind.VALUE;
-    }
-  }
+  record Computed(String name, Expression expression) implements Output {}
 
-  record FixedText(String name, String text) implements Output {
-    @Override
-    public Kind kind() {
-      return Kind.TEXT;
-    }
-  }
+  record FixedText(String name, String text) implements Output {}
 
   /** A list of objects: the documents of a relation, the members of a group, or commits. */
-  record Objects(String name, SelectPlan plan) implements Output {
-    @Override
-    public Kind kind() {
-      return Kind.OBJECTS;
-    }
-  }
+  record Objects(String name, SelectPlan plan) implements Output {}
 
   /** One object or null: the document of a single relation. */
-  record SingleObject(String name, SelectPlan plan) implements Output {
-    @Override
-    public Kind kind() {
-      return Kind.OBJECT;
-    }
-  }
+  record SingleObject(String name, SelectPlan plan) implements Output {}
 
   /** The {@code links} of a commit. */
   record Links(String name, List<Part> parts) implements Output {
     public Links {
       parts = List.copyOf(parts);
-    }
-
-    @Override
-    public Kind kind() {
-      return Kind.LINKS;
     }
   }
 
@@ -78,11 +35,6 @@ public sealed interface Output {
   record Signature(String name, List<Part> parts) implements Output {
     public Signature {
       parts = List.copyOf(parts);
-    }
-
-    @Override
-    public Kind kind() {
-      return Kind.SIGNATURE;
     }
   }
 

@@ -2,9 +2,11 @@ package io.defradb.query.plan;
 
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.request.Aggregate;
 import io.defradb.request.CommitSelect;
 import io.defradb.request.Select;
 import io.defradb.request.Selection;
+import io.defradb.request.Similarity;
 import io.defradb.request.TypeName;
 import io.defradb.schema.CollectionVersion;
 import java.util.List;
@@ -39,23 +41,19 @@ final class OutputPlanner {
   private Output output(
       CollectionVersion collection, Selection selection, Map<String, Expression> aliases) {
     String name = selection.responseName();
-    if (selection instanceof Selection.Field field) {
-      return field(name, selects.fields().of(collection, field.name()));
-    }
-    if (selection instanceof TypeName typeName) {
-      return new Output.FixedText(name, typeName.typeName());
-    }
-    if (selection instanceof CommitSelect version) {
-      return new Output.Objects(name, selects.commits().version(version));
-    }
-    if (selection instanceof Select select) {
-      return objects(name, collection, select);
-    }
-    Expression expression = aliases.get(name);
-    if (expression == null) {
-      throw new DefraException(ErrorCode.INTERNAL, "selection without a plan", "Name", name);
-    }
-    return new Output.Computed(name, expression);
+    return switch (selection) {
+      case Selection.Field field -> field(name, selects.fields().of(collection, field.name()));
+      case TypeName typeName -> new Output.FixedText(name, typeName.typeName());
+      case CommitSelect version -> new Output.Objects(name, selects.commits().version(version));
+      case Select select -> objects(name, collection, select);
+      case Aggregate _, Similarity _ -> {
+        Expression expression = aliases.get(name);
+        if (expression == null) {
+          throw new DefraException(ErrorCode.INTERNAL, "selection without a plan", "Name", name);
+        }
+        yield new Output.Computed(name, expression);
+      }
+    };
   }
 
   private Output objects(String name, CollectionVersion collection, Select select) {

@@ -19,52 +19,14 @@ import org.jspecify.annotations.Nullable;
  * Immutable; {@code operator.Operators} turns a node into a running operator.
  */
 public sealed interface PlanNode {
-  /** The kinds of nodes, for exhaustive switches. */
-  enum Kind {
-    SCAN,
-    DOC_ID_LOOKUP,
-    INDEX_LOOKUP,
-    KEY_LOOKUP,
-    INDEX_RANGE,
-    ORDERED_RANGE,
-    AS_OF,
-    VIEW,
-    KEPT_VIEW,
-    RELATED,
-    RELATED_RANGE,
-    SEMI_JOIN,
-    GROUP_HEADS,
-    GROUP_PAGE,
-    GROUP_MEMBERS,
-    DEALT,
-    COMMIT_SCAN,
-    DOCUMENT_COMMITS,
-    FILTER,
-    SORT,
-    LIMIT,
-    GROUP
-  }
-
-  Kind kind();
-
   /** All documents of a collection, by DocID. */
-  record Scan(CollectionVersion collection, boolean isDeletedShown) implements PlanNode {
-    @Override
-    public Kind kind() {
-      return Kind.SCAN;
-    }
-  }
+  record Scan(CollectionVersion collection, boolean isDeletedShown) implements PlanNode {}
 
   /** Documents by DocID, in the given order; unknown ones are left out. */
   record DocIdLookup(CollectionVersion collection, List<DocId> docIds, boolean isDeletedShown)
       implements PlanNode {
     public DocIdLookup {
       docIds = DocIdList.copyOf(docIds);
-    }
-
-    @Override
-    public Kind kind() {
-      return Kind.DOC_ID_LOOKUP;
     }
   }
 
@@ -77,20 +39,10 @@ public sealed interface PlanNode {
     public IndexLookup {
       values = List.copyOf(values);
     }
-
-    @Override
-    public Kind kind() {
-      return Kind.INDEX_LOOKUP;
-    }
   }
 
   /** The documents that can have these values of the declared key, sorted by DocID. */
-  record KeyLookup(CollectionVersion collection, Map<String, Value> key) implements PlanNode {
-    @Override
-    public Kind kind() {
-      return Kind.KEY_LOOKUP;
-    }
-  }
+  record KeyLookup(CollectionVersion collection, Map<String, Value> key) implements PlanNode {}
 
   /**
    * The documents of the smallest choice of ranges, by DocID. The result may contain others, too.
@@ -98,12 +50,7 @@ public sealed interface PlanNode {
    * @param fallback the leaf to read if no range is available and faster
    */
   record IndexRange(CollectionVersion collection, Ranges.Choice ranges, PlanNode fallback)
-      implements PlanNode {
-    @Override
-    public Kind kind() {
-      return Kind.INDEX_RANGE;
-    }
-  }
+      implements PlanNode {}
 
   /**
    * The rows of a sort, merged from ranges that have the order of its first keys.
@@ -113,12 +60,7 @@ public sealed interface PlanNode {
    */
   record OrderedRange(
       CollectionVersion collection, List<OrderedPart> parts, Ranges.Choice alternatives, Sort sort)
-      implements PlanNode {
-    @Override
-    public Kind kind() {
-      return Kind.ORDERED_RANGE;
-    }
-  }
+      implements PlanNode {}
 
   /**
    * One range of an {@link OrderedRange}.
@@ -136,12 +78,7 @@ public sealed interface PlanNode {
    * @param fallback returns the same rows from the whole list
    */
   record RelatedRange(Relation relation, Function<Value, PlanNode> planner, PlanNode fallback)
-      implements PlanNode {
-    @Override
-    public Kind kind() {
-      return Kind.RELATED_RANGE;
-    }
-  }
+      implements PlanNode {}
 
   /**
    * Rows with conditions on related documents, which can be found from these documents.
@@ -156,12 +93,7 @@ public sealed interface PlanNode {
       long rowsWanted,
       Function<Map<RowCondition, List<Value>>, PlanNode> planner,
       PlanNode fallback)
-      implements PlanNode {
-    @Override
-    public Kind kind() {
-      return Kind.SEMI_JOIN;
-    }
-  }
+      implements PlanNode {}
 
   /**
    * Groups of which only the first members in the order of an index are used.
@@ -184,11 +116,6 @@ public sealed interface PlanNode {
     public GroupHeads sortedBy(List<SortKey> keys) {
       return new GroupHeads(ranges, fields, source, uses, fallback, keys);
     }
-
-    @Override
-    public Kind kind() {
-      return Kind.GROUP_HEADS;
-    }
   }
 
   /**
@@ -205,12 +132,7 @@ public sealed interface PlanNode {
       RowRange page,
       Function<List<Value>, PlanNode> planner,
       PlanNode fallback)
-      implements PlanNode {
-    @Override
-    public Kind kind() {
-      return Kind.GROUP_PAGE;
-    }
-  }
+      implements PlanNode {}
 
   /**
    * The documents that a commit refers to, as of that commit: one document, or those of a
@@ -224,54 +146,24 @@ public sealed interface PlanNode {
       String cid,
       @Nullable List<String> docIds,
       boolean isDeletedShown)
-      implements PlanNode {
-    @Override
-    public Kind kind() {
-      return Kind.AS_OF;
-    }
-  }
+      implements PlanNode {}
 
   /** The rows of a view, computed from its query and its transform when it is read. */
-  record View(CollectionVersion view, SelectPlan source) implements PlanNode {
-    @Override
-    public Kind kind() {
-      return Kind.VIEW;
-    }
-  }
+  record View(CollectionVersion view, SelectPlan source) implements PlanNode {}
 
   /** The stored rows of a materialized view, as of its last refresh. */
-  record MaterializedView(CollectionVersion view) implements PlanNode {
-    @Override
-    public Kind kind() {
-      return Kind.KEPT_VIEW;
-    }
-  }
+  record MaterializedView(CollectionVersion view) implements PlanNode {}
 
   /** The documents related to the enclosing row. */
-  record Related(Relation relation) implements PlanNode {
-    @Override
-    public Kind kind() {
-      return Kind.RELATED;
-    }
-  }
+  record Related(Relation relation) implements PlanNode {}
 
   /**
    * The members of the enclosing groups. Only the {@link Group} above runs plans with this leaf.
    */
-  record GroupMembers() implements PlanNode {
-    @Override
-    public Kind kind() {
-      return Kind.GROUP_MEMBERS;
-    }
-  }
+  record GroupMembers() implements PlanNode {}
 
   /** The rows that were assigned to the enclosing group for one selection of its members. */
-  record GroupSelectionRows(int slot) implements PlanNode {
-    @Override
-    public Kind kind() {
-      return Kind.DEALT;
-    }
-  }
+  record GroupSelectionRows(int slot) implements PlanNode {}
 
   /** Commits, in the order in which requests return them. */
   record CommitScan(
@@ -280,27 +172,12 @@ public sealed interface PlanNode {
       @Nullable String fieldName,
       boolean isCollectionOnly,
       @Nullable Long depth)
-      implements PlanNode {
-    @Override
-    public Kind kind() {
-      return Kind.COMMIT_SCAN;
-    }
-  }
+      implements PlanNode {}
 
   /** The composite commits of the enclosing document, newest first. */
-  record DocumentCommits() implements PlanNode {
-    @Override
-    public Kind kind() {
-      return Kind.DOCUMENT_COMMITS;
-    }
-  }
+  record DocumentCommits() implements PlanNode {}
 
-  record Filter(PlanNode source, RowCondition condition) implements PlanNode {
-    @Override
-    public Kind kind() {
-      return Kind.FILTER;
-    }
-  }
+  record Filter(PlanNode source, RowCondition condition) implements PlanNode {}
 
   /**
    * Rows sorted by keys; equal rows keep the order of the source.
@@ -318,11 +195,6 @@ public sealed interface PlanNode {
       all.add(new SortKey(new Expression.Field(Expression.Field.DOC_ID, FieldKind.ID), false));
       return all;
     }
-
-    @Override
-    public Kind kind() {
-      return Kind.SORT;
-    }
   }
 
   record SortKey(Expression expression, boolean isDescending) {}
@@ -332,12 +204,7 @@ public sealed interface PlanNode {
    *
    * @param limit maximum number of rows; {@code Long.MAX_VALUE}: unlimited
    */
-  record Limit(PlanNode source, long offset, long limit) implements PlanNode {
-    @Override
-    public Kind kind() {
-      return Kind.LIMIT;
-    }
-  }
+  record Limit(PlanNode source, long offset, long limit) implements PlanNode {}
 
   /**
    * One row per distinct combination of keys, in order of first appearance. Its fields are those of
@@ -368,11 +235,6 @@ public sealed interface PlanNode {
     /** Returns whether the members of a group are grouped again. */
     public boolean hasInnerGroups() {
       return uses.stream().anyMatch(MemberUse::isOfInnerGroups);
-    }
-
-    @Override
-    public Kind kind() {
-      return Kind.GROUP;
     }
   }
 

@@ -66,19 +66,14 @@ public final class Planner {
     PlanContext context = context(catalog, isDeletedShown);
     var selects = new SelectPlanner(context);
     String name = field.responseName();
-    if (field instanceof Select select) {
-      return new RootPlan.Rows(name, selects.top(select), isDeletedShown);
-    }
-    if (field instanceof CommitSelect commits) {
-      return new RootPlan.Rows(name, selects.commits().top(commits), false);
-    }
-    if (field instanceof TopAggregate top) {
-      return new RootPlan.TopAggregate(name, selects.aggregates().top(top.aggregate()));
-    }
-    if (field instanceof TypeName typeName) {
-      return new RootPlan.FixedText(name, typeName.typeName());
-    }
-    return change((Mutation) field, context, selects);
+    return switch (field) {
+      case Select select -> new RootPlan.Rows(name, selects.top(select), isDeletedShown);
+      case CommitSelect commits -> new RootPlan.Rows(name, selects.commits().top(commits), false);
+      case TopAggregate top ->
+          new RootPlan.TopAggregate(name, selects.aggregates().top(top.aggregate()));
+      case TypeName typeName -> new RootPlan.FixedText(name, typeName.typeName());
+      case Mutation mutation -> change(mutation, context, selects);
+    };
   }
 
   private PlanContext context(Catalog catalog, boolean isDeletedShown) {

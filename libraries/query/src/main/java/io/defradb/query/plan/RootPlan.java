@@ -11,16 +11,6 @@ import org.jspecify.annotations.Nullable;
  * a constant or a mutation.
  */
 public sealed interface RootPlan {
-  /** The kinds of plans, for exhaustive switches. */
-  enum Kind {
-    ROWS,
-    AGGREGATE,
-    TEXT,
-    MUTATION
-  }
-
-  Kind kind();
-
   /** Returns the key in the response. */
   String name();
 
@@ -30,44 +20,34 @@ public sealed interface RootPlan {
    * @param isDeletedShown whether deleted documents are returned, also through relations
    */
   record Rows(String name, SelectPlan select, boolean isDeletedShown) implements RootPlan {
-    @Override
-    public Kind kind() {
-      return Kind.ROWS;
-    }
-
     /**
      * Returns this plan of one document's row or commits for another document; {@code null} if it
      * has more steps than to read them.
      */
     public @Nullable Rows ofDocument(DocId docId) {
-      PlanNode rows;
-      if (select.rows() instanceof PlanNode.DocIdLookup lookup) {
-        rows =
-            new PlanNode.DocIdLookup(lookup.collection(), List.of(docId), lookup.isDeletedShown());
-      } else if (select.rows() instanceof PlanNode.CommitScan scan) {
-        rows =
-            new PlanNode.CommitScan(
-                docId.text(), scan.cid(), scan.fieldName(), scan.isCollectionOnly(), scan.depth());
-      } else {
-        return null;
-      }
-      return new Rows(name, new SelectPlan(rows, select.outputs()), isDeletedShown);
+      PlanNode rows =
+          switch (select.rows()) {
+            case PlanNode.DocIdLookup lookup ->
+                new PlanNode.DocIdLookup(
+                    lookup.collection(), List.of(docId), lookup.isDeletedShown());
+            case PlanNode.CommitScan scan ->
+                new PlanNode.CommitScan(
+                    docId.text(),
+                    scan.cid(),
+                    scan.fieldName(),
+                    scan.isCollectionOnly(),
+                    scan.depth());
+            default -> null;
+          };
+      return rows == null
+          ? null
+          : new Rows(name, new SelectPlan(rows, select.outputs()), isDeletedShown);
     }
   }
 
-  record TopAggregate(String name, Expression.Aggregated aggregate) implements RootPlan {
-    @Override
-    public Kind kind() {
-      return Kind.AGGREGATE;
-    }
-  }
+  record TopAggregate(String name, Expression.Aggregated aggregate) implements RootPlan {}
 
-  record FixedText(String name, String text) implements RootPlan {
-    @Override
-    public Kind kind() {
-      return Kind.TEXT;
-    }
-  }
+  record FixedText(String name, String text) implements RootPlan {}
 
   /**
    * A mutation.
@@ -83,10 +63,5 @@ public sealed interface RootPlan {
       CollectionVersion collection,
       PlanNode matching,
       SelectPlan answer)
-      implements RootPlan {
-    @Override
-    public Kind kind() {
-      return Kind.MUTATION;
-    }
-  }
+      implements RootPlan {}
 }

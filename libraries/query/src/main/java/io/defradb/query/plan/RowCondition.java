@@ -19,7 +19,7 @@ public sealed interface RowCondition {
   RowCondition ANYTHING = new All(List.of());
 
   /** Compiles a filter, given the conditions of its leaves. */
-  static RowCondition of(Filter filter, Function<Filter, RowCondition> leaves) {
+  static RowCondition of(Filter filter, Function<Filter.Leaf, RowCondition> leaves) {
     return filter.fold(
         new Filter.Fold<RowCondition>() {
           @Override
@@ -38,7 +38,7 @@ public sealed interface RowCondition {
           }
 
           @Override
-          public RowCondition leaf(Filter leaf) {
+          public RowCondition leaf(Filter.Leaf leaf) {
             return leaves.apply(leaf);
           }
         });
@@ -61,16 +61,14 @@ public sealed interface RowCondition {
    * Returns whether the condition holds for a document whose fields and relations are all unset.
    */
   static boolean holdsForNothing(RowCondition condition) {
-    return switch (condition.kind()) {
-      case ALL -> ((All) condition).parts().stream().allMatch(RowCondition::holdsForNothing);
-      case ANY -> ((Any) condition).parts().stream().anyMatch(RowCondition::holdsForNothing);
-      case NOT -> !holdsForNothing(((Not) condition).part());
-      case VALUE -> ((OnValue) condition).test().matches(Value.NULL);
-      case RELATED -> {
-        var related = (HasRelated) condition;
-        yield !related.relation().isMany() && holdsForNothing(related.condition());
-      }
-      case SHOWN -> holdsForNothing(((HasSelectedRelated) condition).condition());
+    return switch (condition) {
+      case All(var parts) -> parts.stream().allMatch(RowCondition::holdsForNothing);
+      case Any(var parts) -> parts.stream().anyMatch(RowCondition::holdsForNothing);
+      case Not(RowCondition part) -> !holdsForNothing(part);
+      case OnValue onValue -> onValue.test().matches(Value.NULL);
+      case HasRelated related ->
+          !related.relation().isMany() && holdsForNothing(related.condition());
+      case HasSelectedRelated selected -> holdsForNothing(selected.condition());
     };
   }
 
@@ -98,26 +96,9 @@ public sealed interface RowCondition {
             .toList());
   }
 
-  /** The kinds of conditions, for exhaustive switches. */
-  enum Kind {
-    ALL,
-    ANY,
-    NOT,
-    VALUE,
-    RELATED,
-    SHOWN
-  }
-
-  Kind kind();
-
   record All(List<RowCondition> parts) implements RowCondition {
     public All {
       parts = List.copyOf(parts);
-    }
-
-    @Override
-    public Kind kind() {
-      return Kind.ALL;
     }
   }
 
@@ -125,19 +106,9 @@ public sealed interface RowCondition {
     public Any {
       parts = List.copyOf(parts);
     }
-
-    @Override
-    public Kind kind() {
-      return Kind.ANY;
-    }
   }
 
-  record Not(RowCondition part) implements RowCondition {
-    @Override
-    public Kind kind() {
-      return Kind.NOT;
-    }
-  }
+  record Not(RowCondition part) implements RowCondition {}
 
   /**
    * A test of an expression's value, or of the JSON value at {@code path} inside it.
@@ -148,11 +119,6 @@ public sealed interface RowCondition {
       implements RowCondition {
     public OnValue {
       path = List.copyOf(path);
-    }
-
-    @Override
-    public Kind kind() {
-      return Kind.VALUE;
     }
   }
 
@@ -165,12 +131,7 @@ public sealed interface RowCondition {
    */
   record HasRelated(
       Relation relation, RowCondition condition, PlanNode matching, boolean isMetByNone)
-      implements RowCondition {
-    @Override
-    public Kind kind() {
-      return Kind.RELATED;
-    }
-  }
+      implements RowCondition {}
 
   /**
    * Some of the related documents that a sibling selection returns passes the condition.
@@ -179,10 +140,5 @@ public sealed interface RowCondition {
    * @param isMetByNone as in {@link HasRelated}
    */
   record HasSelectedRelated(PlanNode rows, RowCondition condition, boolean isMetByNone)
-      implements RowCondition {
-    @Override
-    public Kind kind() {
-      return Kind.SHOWN;
-    }
-  }
+      implements RowCondition {}
 }

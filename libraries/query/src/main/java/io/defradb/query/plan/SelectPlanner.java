@@ -404,15 +404,16 @@ final class SelectPlanner {
       CollectionVersion collection, List<Selection> selections) {
     var planned = new LinkedHashMap<String, Expression>();
     for (Selection selection : selections) {
-      if (selection instanceof Selection.Field field) {
-        fieldResolver
-            .find(collection, field.name())
-            .ifPresent(it -> planned.putIfAbsent(field.responseName(), it));
-      } else if (selection instanceof Aggregate aggregate) {
-        planned.putIfAbsent(
-            aggregate.responseName(), aggregates.ofDocument(collection, aggregate, selections));
-      } else if (selection instanceof Similarity similarity) {
-        planned.putIfAbsent(similarity.responseName(), similarity(collection, similarity));
+      String name = selection.responseName();
+      switch (selection) {
+        case Selection.Field field ->
+            fieldResolver
+                .find(collection, field.name())
+                .ifPresent(it -> planned.putIfAbsent(name, it));
+        case Aggregate aggregate ->
+            planned.putIfAbsent(name, aggregates.ofDocument(collection, aggregate, selections));
+        case Similarity similarity -> planned.putIfAbsent(name, similarity(collection, similarity));
+        default -> {}
       }
     }
     return planned;

@@ -61,40 +61,45 @@ final class FilterRanges {
   }
 
   private void add(Expression.Field field, Condition condition) {
-    if (condition instanceof Condition.All all) {
-      all.parts().forEach(part -> add(field, part));
-    } else if (condition instanceof Condition.Compare in && in.operator().equals("_in")) {
-      if (in.operand() instanceof Value.Items items
-          && items.values().stream().allMatch(it -> ValueRange.isSortable(field.valueKind(), it))) {
-        var distinct = new TreeSet<Value>(ValueOrder.of(field.valueKind()));
-        distinct.addAll(items.values());
-        allow(field, List.copyOf(distinct));
+    switch (condition) {
+      case Condition.All(var parts) -> parts.forEach(part -> add(field, part));
+      case Condition.Compare(String operator, Value operand) when operator.equals("_in") -> {
+        if (operand instanceof Value.Items(var items)
+            && items.stream().allMatch(it -> ValueRange.isSortable(field.valueKind(), it))) {
+          var distinct = new TreeSet<Value>(ValueOrder.of(field.valueKind()));
+          distinct.addAll(items);
+          allow(field, List.copyOf(distinct));
+        }
       }
-    } else if (condition instanceof Condition.Compare compare
-        && ValueRange.isSortable(field.valueKind(), compare.operand())) {
-      Value operand = compare.operand();
-      String operator = compare.operator();
-      switch (operator) {
-        case "_eq" -> allow(field, List.of(operand));
-        case "_gt", "_ge" -> narrow(low, 1, field, new Bound(operand, operator.equals("_ge")));
-        case "_lt", "_le" -> {
-          narrow(high, -1, field, new Bound(operand, operator.equals("_le")));
-          if (!operand.isNull()) {
-            narrow(low, 1, field, ABOVE_NULL);
-          }
+      case Condition.Compare(String operator, Value operand)
+          when ValueRange.isSortable(field.valueKind(), operand) ->
+          add(field, operator, operand);
+      default -> {}
+    }
+  }
+
+  private void add(Expression.Field field, String operator, Value operand) {
+    switch (operator) {
+      case "_eq" -> allow(field, List.of(operand));
+      case "_gt", "_ge" -> narrow(low, 1, field, new Bound(operand, operator.equals("_ge")));
+      case "_lt", "_le" -> {
+        narrow(high, -1, field, new Bound(operand, operator.equals("_le")));
+        if (!operand.isNull()) {
+          narrow(low, 1, field, ABOVE_NULL);
         }
-        case "_ne" -> {
-          if (operand.isNull()) {
-            narrow(low, 1, field, ABOVE_NULL);
-          }
-        }
-        case "_like" -> {
-          if (field.valueKind() == FieldKind.STRING && operand instanceof Value.Text pattern) {
-            requirePrefix(field, new LikePattern(pattern.value()).prefix());
-          }
-        }
-        default -> {}
       }
+      case "_ne" -> {
+        if (operand.isNull()) {
+          narrow(low, 1, field, ABOVE_NULL);
+        }
+      }
+      case "_like" -> {
+        if (field.valueKind() == FieldKind.STRING
+            && operand instanceof Value.Text(String pattern)) {
+          requirePrefix(field, new LikePattern(pattern).prefix());
+        }
+      }
+      default -> {}
     }
   }
 
@@ -154,13 +159,13 @@ final class FilterRanges {
 
   /** Returns the scan whose ranges can replace a leaf, or {@code null}. */
   static PlanNode.@Nullable Scan scanOf(PlanNode leaf) {
-    if (leaf instanceof PlanNode.IndexRange range) {
-      return scanOf(range.fallback());
-    }
-    if (leaf instanceof PlanNode.IndexLookup lookup && !lookup.index().isUnique()) {
-      return new PlanNode.Scan(lookup.collection(), false);
-    }
-    return leaf instanceof PlanNode.Scan scan ? scan : null;
+    return switch (leaf) {
+      case PlanNode.Scan scan -> scan;
+      case PlanNode.IndexRange range -> scanOf(range.fallback());
+      case PlanNode.IndexLookup(var collection, var index, _) when !index.isUnique() ->
+          new PlanNode.Scan(collection, false);
+      default -> null;
+    };
   }
 
   /**

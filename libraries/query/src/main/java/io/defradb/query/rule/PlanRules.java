@@ -45,23 +45,22 @@ public final class PlanRules {
   }
 
   private static PlanNode withRewrittenSource(PlanNode node, PlanRule first) {
-    if (node instanceof PlanNode.Filter filter) {
-      return new PlanNode.Filter(rewrite(filter.source(), first), filter.condition());
-    }
-    if (node instanceof PlanNode.Sort sort) {
-      return new PlanNode.Sort(rewrite(sort.source(), first), sort.keys(), sort.rowsWanted());
-    }
-    if (node instanceof PlanNode.Limit limit) {
-      return new PlanNode.Limit(rewrite(limit.source(), first), limit.offset(), limit.limit());
-    }
-    if (node instanceof PlanNode.Group planned) {
-      PlanNode.Group group = MemberOrderRule.apply(planned);
-      RowSelection members = RowSelection.of(group.source());
-      PlanNode.Group ofAll = group.over(rewrite(group.source()));
-      return members.input() instanceof PlanNode.Related related
-          ? RelatedRangeRule.ofGroups(related.relation(), members, ofAll)
-          : GroupHeadsRule.apply(members, ofAll);
-    }
-    return node;
+    return switch (node) {
+      case PlanNode.Filter(var source, var condition) ->
+          new PlanNode.Filter(rewrite(source, first), condition);
+      case PlanNode.Sort(var source, var keys, long rowsWanted) ->
+          new PlanNode.Sort(rewrite(source, first), keys, rowsWanted);
+      case PlanNode.Limit(var source, long offset, long limit) ->
+          new PlanNode.Limit(rewrite(source, first), offset, limit);
+      case PlanNode.Group planned -> {
+        PlanNode.Group group = MemberOrderRule.apply(planned);
+        RowSelection members = RowSelection.of(group.source());
+        PlanNode.Group ofAll = group.over(rewrite(group.source()));
+        yield members.input() instanceof PlanNode.Related(var relation)
+            ? RelatedRangeRule.ofGroups(relation, members, ofAll)
+            : GroupHeadsRule.apply(members, ofAll);
+      }
+      default -> node;
+    };
   }
 }

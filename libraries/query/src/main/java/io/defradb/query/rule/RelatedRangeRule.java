@@ -29,18 +29,19 @@ final class RelatedRangeRule {
           RowSelection rows = linkedTo(docId, relation, list);
           return SemiJoinRule.apply(rows, PlanRules.rewriteDerived(rows));
         };
-    PlanNode sample = RowSelection.of(planner.apply(SAMPLE)).input();
     boolean isNarrower =
-        sample instanceof PlanNode.IndexRange range
-            ? range
-                .ranges()
-                .all()
-                .anyMatch(it ->
-                    it.equal().size() != 1
-                        || it.fields().get(0) != relation.keyIndex()
-                        || (it.next().isBounded() && !it.next().equals(FilterRanges.SET)))
-            : !(sample instanceof PlanNode.Scan)
-                && !(sample instanceof PlanNode.IndexLookup lookup && !lookup.index().isUnique());
+        switch (RowSelection.of(planner.apply(SAMPLE)).input()) {
+          case PlanNode.IndexRange(_, var ranges, _) ->
+              ranges
+                  .all()
+                  .anyMatch(it ->
+                      it.equal().size() != 1
+                          || it.fields().getFirst() != relation.keyIndex()
+                          || (it.next().isBounded() && !it.next().equals(FilterRanges.SET)));
+          case PlanNode.IndexLookup lookup -> lookup.index().isUnique();
+          case PlanNode.Scan _ -> false;
+          default -> true;
+        };
     return isNarrower ? new PlanNode.RelatedRange(relation, planner, fallback) : fallback;
   }
 

@@ -55,14 +55,13 @@ final class SemiJoinRule {
   /** Replaces the conditions that need a related document, outside of negations. */
   private static RowCondition replace(
       RowCondition condition, Function<RowCondition.HasRelated, RowCondition> by) {
-    if (condition instanceof RowCondition.All all) {
-      return new RowCondition.All(all.parts().stream().map(it -> replace(it, by)).toList());
-    }
-    if (condition instanceof RowCondition.Any any) {
-      return new RowCondition.Any(any.parts().stream().map(it -> replace(it, by)).toList());
-    }
-    return condition instanceof RowCondition.HasRelated join && !join.isMetByNone()
-        ? by.apply(join)
-        : condition;
+    return switch (condition) {
+      case RowCondition.All(var parts) ->
+          new RowCondition.All(parts.stream().map(it -> replace(it, by)).toList());
+      case RowCondition.Any(var parts) ->
+          new RowCondition.Any(parts.stream().map(it -> replace(it, by)).toList());
+      case RowCondition.HasRelated join when !join.isMetByNone() -> by.apply(join);
+      default -> condition;
+    };
   }
 }

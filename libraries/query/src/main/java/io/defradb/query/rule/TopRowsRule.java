@@ -16,26 +16,23 @@ final class TopRowsRule implements PlanRule {
 
   @Override
   public PlanNode apply(PlanNode node) {
-    if (node instanceof PlanNode.Limit limit
-        && limit.limit() > 0
-        && limit.offset() <= Long.MAX_VALUE - limit.limit()) {
-      return new PlanNode.Limit(
-          first(limit.offset() + limit.limit(), limit.source()), limit.offset(), limit.limit());
-    }
-    return node instanceof PlanNode.Sort sort && sort.source() instanceof PlanNode.GroupHeads
-        ? top(sort.rowsWanted(), sort)
-        : node;
+    return switch (node) {
+      case PlanNode.Limit(PlanNode source, long offset, long limit)
+          when limit > 0 && offset <= Long.MAX_VALUE - limit ->
+          new PlanNode.Limit(first(offset + limit, source), offset, limit);
+      case PlanNode.Sort sort when sort.source() instanceof PlanNode.GroupHeads ->
+          top(sort.rowsWanted(), sort);
+      default -> node;
+    };
   }
 
   private static PlanNode first(long wanted, PlanNode rows) {
-    if (rows instanceof PlanNode.OrderedRange ordered) {
-      return new PlanNode.OrderedRange(
-          ordered.collection(),
-          ordered.parts(),
-          ordered.alternatives(),
-          top(wanted, ordered.sort()));
-    }
-    return rows instanceof PlanNode.Sort sort ? top(wanted, sort) : rows;
+    return switch (rows) {
+      case PlanNode.OrderedRange(var collection, var parts, var alternatives, var sort) ->
+          new PlanNode.OrderedRange(collection, parts, alternatives, top(wanted, sort));
+      case PlanNode.Sort sort -> top(wanted, sort);
+      default -> rows;
+    };
   }
 
   private static PlanNode.Sort top(long wanted, PlanNode.Sort sort) {

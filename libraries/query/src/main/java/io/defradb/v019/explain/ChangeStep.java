@@ -27,33 +27,36 @@ final class ChangeStep extends UnaryStep {
   }
 
   private static String name(Mutation mutation) {
-    if (mutation instanceof Mutation.Create) {
-      return "createNode";
-    }
-    if (mutation instanceof Mutation.Update) {
-      return "updateNode";
-    }
-    return mutation instanceof Mutation.Upsert ? "upsertNode" : "deleteNode";
+    return switch (mutation) {
+      case Mutation.Create _ -> "createNode";
+      case Mutation.Update _ -> "updateNode";
+      case Mutation.Upsert _ -> "upsertNode";
+      case Mutation.Delete _ -> "deleteNode";
+    };
   }
 
   private static Value written(Mutation mutation) {
-    if (mutation instanceof Mutation.Create create) {
-      return ExplainJsonBuilder.of(
-          "input", ExplainJsonBuilder.list(create.inputs(), ChangeStep::object));
-    }
-    ExplainJsonBuilder written =
-        new ExplainJsonBuilder().with("filter", WrittenFilter.of(mutation.filter()));
-    if (mutation instanceof Mutation.Upsert upsert) {
-      return written
-          .with("create", object(upsert.create()))
-          .with("update", object(upsert.update()))
-          .done();
-    }
-    written.with("docID", ExplainJsonBuilder.texts(mutation.docIds()));
-    if (mutation instanceof Mutation.Update update) {
-      written.with("input", update.input() == null ? Value.NULL : object(update.input()));
-    }
-    return written.done();
+    return switch (mutation) {
+      case Mutation.Create create ->
+          ExplainJsonBuilder.of(
+              "input", ExplainJsonBuilder.list(create.inputs(), ChangeStep::object));
+      case Mutation.Upsert upsert ->
+          filtered(upsert)
+              .with("create", object(upsert.create()))
+              .with("update", object(upsert.update()))
+              .done();
+      case Mutation.Update update ->
+          filtered(update)
+              .with("docID", ExplainJsonBuilder.texts(update.docIds()))
+              .with("input", update.input() == null ? Value.NULL : object(update.input()))
+              .done();
+      case Mutation.Delete delete ->
+          filtered(delete).with("docID", ExplainJsonBuilder.texts(delete.docIds())).done();
+    };
+  }
+
+  private static ExplainJsonBuilder filtered(Mutation mutation) {
+    return new ExplainJsonBuilder().with("filter", WrittenFilter.of(mutation.filter()));
   }
 
   private static Value object(Map<String, Value> members) {

@@ -50,15 +50,14 @@ final class EffectiveFilter {
   }
 
   private boolean isJoined(CollectionVersion collection, Selection selection) {
-    if (selection instanceof Select select) {
-      return !select.name().equals(Select.GROUP);
-    }
-    if (selection instanceof Selection.Field field) {
-      return isKey(collection, field.name());
-    }
-    return selection instanceof Aggregate aggregate
-        && aggregate.targets().stream()
-            .anyMatch(it -> relations.find(collection, it.host()).isPresent());
+    return switch (selection) {
+      case Select select -> !select.name().equals(Select.GROUP);
+      case Selection.Field field -> isKey(collection, field.name());
+      case Aggregate aggregate ->
+          aggregate.targets().stream()
+              .anyMatch(it -> relations.find(collection, it.host()).isPresent());
+      default -> false;
+    };
   }
 
   /**
@@ -77,13 +76,7 @@ final class EffectiveFilter {
    */
   private static boolean isComplex(Filter filter) {
     List<Filter> parts = filter instanceof Filter.And and ? and.parts() : List.of(filter);
-    return parts.stream().anyMatch(it -> !isLeaf(it) && isAboutRelated(it));
-  }
-
-  private static boolean isLeaf(Filter filter) {
-    return !(filter instanceof Filter.And
-        || filter instanceof Filter.Or
-        || filter instanceof Filter.Not);
+    return parts.stream().anyMatch(it -> !(it instanceof Filter.Leaf) && isAboutRelated(it));
   }
 
   private static boolean isAboutRelated(Filter filter) {

@@ -181,18 +181,16 @@ final class ExplainContext implements AutoCloseable {
 
   /** Returns the rows that a query of {@code field} returns, without its order and limit. */
   PlanNode rows(RootField field) {
-    PlanNode rows = ((RootPlan.Rows) plan(Request.Operation.QUERY, field)).select().rows();
-    while (true) {
-      if (rows instanceof PlanNode.Limit limit) {
-        rows = limit.source();
-      } else if (rows instanceof PlanNode.Sort sort) {
-        rows = sort.source();
-      } else if (rows instanceof PlanNode.OrderedRange ordered) {
-        rows = ordered.sort();
-      } else {
-        return rows;
-      }
-    }
+    return unsorted(((RootPlan.Rows) plan(Request.Operation.QUERY, field)).select().rows());
+  }
+
+  private static PlanNode unsorted(PlanNode rows) {
+    return switch (rows) {
+      case PlanNode.Limit limit -> unsorted(limit.source());
+      case PlanNode.Sort sort -> unsorted(sort.source());
+      case PlanNode.OrderedRange ordered -> unsorted(ordered.sort());
+      default -> rows;
+    };
   }
 
   /** Returns the rows that are grouped; {@code rows} itself if these are not groups. */

@@ -110,33 +110,31 @@ record IndexCondition(
     }
 
     @Override
-    public Optional<IndexCondition> leaf(Filter leaf) {
+    public Optional<IndexCondition> leaf(Filter.Leaf leaf) {
       return leaf instanceof Filter.OnField field && field.name().equals(name)
           ? of(field.condition(), field.path())
           : Optional.empty();
     }
 
     private Optional<IndexCondition> of(Condition condition, List<String> path) {
-      if (condition instanceof Condition.Compare compare) {
-        return compare.operand() instanceof Value.Items items && items.values().isEmpty()
-            ? Optional.empty() // an empty list uses no index
-            : Optional.of(
-                new IndexCondition(
-                    compare.operator(), path, compare.operand(), kind, isMany(kind)));
-      }
-      if (condition instanceof Condition.Elements elements) {
-        Condition element = elements.element();
-        if (element instanceof Condition.All all && !all.parts().isEmpty()) {
-          element = all.parts().get(0);
+      return switch (condition) {
+        // An empty list uses no index.
+        case Condition.Compare(_, Value.Items(var items)) when items.isEmpty() -> Optional.empty();
+        case Condition.Compare(String operator, Value operand) ->
+            Optional.of(new IndexCondition(operator, path, operand, kind, isMany(kind)));
+        case Condition.Elements(String quantifier, Condition element)
+            when !quantifier.equals("_none") -> {
+          Condition first =
+              element instanceof Condition.All(var parts) && !parts.isEmpty()
+                  ? parts.getFirst()
+                  : element;
+          yield first instanceof Condition.Compare inner
+              ? Optional.of(ofElement(inner, path))
+              : Optional.empty();
         }
-        return elements.quantifier().equals("_none")
-                || !(element instanceof Condition.Compare inner)
-            ? Optional.empty()
-            : Optional.of(ofElement(inner, path));
-      }
-      return condition instanceof Condition.All all
-          ? and(all.parts().stream().map(part -> of(part, path)).toList())
-          : Optional.empty();
+        case Condition.All(var parts) -> and(parts.stream().map(part -> of(part, path)).toList());
+        default -> Optional.empty();
+      };
     }
 
     private IndexCondition ofElement(Condition.Compare element, List<String> path) {

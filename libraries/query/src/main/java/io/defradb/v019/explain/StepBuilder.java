@@ -18,6 +18,7 @@ import io.defradb.request.Select;
 import io.defradb.request.Selection;
 import io.defradb.request.Similarity;
 import io.defradb.request.TopAggregate;
+import io.defradb.request.TypeName;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -57,28 +58,26 @@ final class StepBuilder {
 
   /** Returns the steps of a field; empty for one that reads nothing. */
   Optional<Step> build(RootField field) {
-    if (field instanceof Select select) {
-      return Optional.of(rows(select.collection(), select));
-    }
-    if (field instanceof CommitSelect commits) {
-      return Optional.of(commits(commits));
-    }
-    if (field instanceof TopAggregate top) {
-      Aggregate aggregate = top.aggregate();
-      List<Step> targets = new ArrayList<>();
-      aggregate
-          .targets()
-          .forEach(it -> targets.add(rows(it.host(), Aggregates.select(aggregate, it))));
-      return Optional.of(new TopLevelStep(aggregate, targets));
-    }
-    if (field instanceof Mutation mutation) {
-      CollectionVersion collection = catalog.requireByName(mutation.collection());
-      boolean isCreate = mutation instanceof Mutation.Create;
-      List<String> prefixes = isCreate ? List.of() : prefixes(collection, mutation.docIds());
-      Built rows = documents(collection, mutation.selected(), prefixes, null);
-      return Optional.of(new ChangeStep(context, mutation, rows));
-    }
-    return Optional.empty();
+    return switch (field) {
+      case Select select -> Optional.of(rows(select.collection(), select));
+      case CommitSelect commits -> Optional.of(commits(commits));
+      case TopAggregate top -> {
+        Aggregate aggregate = top.aggregate();
+        List<Step> targets = new ArrayList<>();
+        aggregate
+            .targets()
+            .forEach(it -> targets.add(rows(it.host(), Aggregates.select(aggregate, it))));
+        yield Optional.of(new TopLevelStep(aggregate, targets));
+      }
+      case Mutation mutation -> {
+        CollectionVersion collection = catalog.requireByName(mutation.collection());
+        boolean isCreate = mutation instanceof Mutation.Create;
+        List<String> prefixes = isCreate ? List.of() : prefixes(collection, mutation.docIds());
+        Built rows = documents(collection, mutation.selected(), prefixes, null);
+        yield Optional.of(new ChangeStep(context, mutation, rows));
+      }
+      case TypeName _ -> Optional.empty();
+    };
   }
 
   private Step rows(String collectionName, Select select) {

@@ -54,13 +54,12 @@ final class WrittenFilter implements Filter.Fold<WrittenFilter.Written> {
   static @Nullable String nameOf(String alias, List<Selection> selections) {
     for (Selection selection : selections) {
       if (selection.responseName().equals(alias)) {
-        if (selection instanceof Aggregate aggregate) {
-          return aggregate.function();
-        }
-        if (selection instanceof Selection.Field field) {
-          return field.name();
-        }
-        return selection instanceof Similarity ? "_similarity" : alias;
+        return switch (selection) {
+          case Aggregate aggregate -> aggregate.function();
+          case Selection.Field field -> field.name();
+          case Similarity _ -> "_similarity";
+          default -> alias;
+        };
       }
     }
     return null;
@@ -84,17 +83,17 @@ final class WrittenFilter implements Filter.Fold<WrittenFilter.Written> {
   }
 
   @Override
-  public Written leaf(Filter leaf) {
-    if (leaf instanceof Filter.OnRelation related) {
-      Written inside = related.filter().fold(new WrittenFilter(List.of()));
-      return written(related.name(), new Value.Fields(inside.object()));
-    }
-    if (leaf instanceof Filter.OnField field) {
-      return written(field.name(), below(field.path(), field.condition()));
-    }
-    Filter.OnAlias alias = (Filter.OnAlias) leaf;
-    String name = Objects.requireNonNullElse(nameOf(alias.alias(), selections), alias.alias());
-    return written("_alias", ExplainJsonBuilder.of(name, of(alias.condition())));
+  public Written leaf(Filter.Leaf leaf) {
+    return switch (leaf) {
+      case Filter.OnRelation(String name, Filter filter, _) ->
+          written(name, new Value.Fields(filter.fold(new WrittenFilter(List.of())).object()));
+      case Filter.OnField(String name, var path, var condition) ->
+          written(name, below(path, condition));
+      case Filter.OnAlias(String alias, var condition) -> {
+        String name = Objects.requireNonNullElse(nameOf(alias, selections), alias);
+        yield written("_alias", ExplainJsonBuilder.of(name, of(condition)));
+      }
+    };
   }
 
   private static Written written(String name, Value value) {
@@ -141,19 +140,16 @@ final class WrittenFilter implements Filter.Fold<WrittenFilter.Written> {
   }
 
   private static void add(Condition condition, TreeMap<String, Value> members) {
-    if (condition instanceof Condition.Compare compare) {
-      members.put(compare.operator(), compare.operand());
-    } else if (condition instanceof Condition.Elements elements) {
-      members.put(elements.quantifier(), of(elements.element()));
-    } else if (condition instanceof Condition.AtPath inside) {
-      List<String> path = inside.path();
-      merge(members, path.get(0), below(path.subList(1, path.size()), inside.condition()));
-    } else if (condition instanceof Condition.All all) {
-      all.parts().forEach(it -> add(it, members));
-    } else if (condition instanceof Condition.Any any) {
-      members.put("_or", ExplainJsonBuilder.list(any.parts(), WrittenFilter::of));
-    } else if (condition instanceof Condition.None none) {
-      members.put("_not", of(none.part()));
+    switch (condition) {
+      case Condition.Compare(String operator, Value operand) -> members.put(operator, operand);
+      case Condition.Elements(String quantifier, var element) ->
+          members.put(quantifier, of(element));
+      case Condition.AtPath(var path, var inside) ->
+          merge(members, path.getFirst(), below(path.subList(1, path.size()), inside));
+      case Condition.All(var parts) -> parts.forEach(it -> add(it, members));
+      case Condition.Any(var parts) ->
+          members.put("_or", ExplainJsonBuilder.list(parts, WrittenFilter::of));
+      case Condition.None(var part) -> members.put("_not", of(part));
     }
   }
 }

@@ -1,7 +1,6 @@
 package io.defradb.v019.policy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -164,15 +163,15 @@ final class PolicyYaml {
   }
 
   private JsonNode content(Node node) {
-    if (node instanceof MappingNode mapping) {
-      return object(mapping);
-    }
-    if (node instanceof SequenceNode sequence) {
-      ArrayNode array = JsonNodeFactory.instance.arrayNode();
-      sequence.getValue().forEach(element -> array.add(json(element)));
-      return array;
-    }
-    return node instanceof ScalarNode scalar ? scalar(scalar) : NullNode.getInstance();
+    return switch (node) {
+      case MappingNode mapping -> object(mapping);
+      case SequenceNode sequence ->
+          JsonNodeFactory.instance
+              .arrayNode()
+              .addAll(sequence.getValue().stream().map(this::json).toList());
+      case ScalarNode scalar -> scalar(scalar);
+      default -> NullNode.getInstance();
+    };
   }
 
   private ObjectNode object(MappingNode mapping) {

@@ -140,15 +140,17 @@ public final class CollectionJson {
 
   private static ObjectNode tree(CollectionVersion.Source source) {
     ObjectNode tree = JSON.objectNode();
-    String transform;
-    if (source instanceof CollectionVersion.Source.Query query) {
-      tree.set("Query", parse(query.queryJson()));
-      transform = query.transformJson();
-    } else {
-      CollectionVersion.Source.Collection collection = (CollectionVersion.Source.Collection) source;
-      tree.put("SourceCollectionID", collection.sourceCollectionId());
-      transform = collection.transformJson();
-    }
+    String transform =
+        switch (source) {
+          case CollectionVersion.Source.Query query -> {
+            tree.set("Query", parse(query.queryJson()));
+            yield query.transformJson();
+          }
+          case CollectionVersion.Source.Collection collection -> {
+            tree.put("SourceCollectionID", collection.sourceCollectionId());
+            yield collection.transformJson();
+          }
+        };
     tree.set("Transform", transform == null ? JSON.nullNode() : parse(transform));
     return tree;
   }

@@ -1,7 +1,6 @@
 package io.defradb.v019.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.document.Value;
@@ -18,22 +17,19 @@ final class ValueJson {
   private ValueJson() {}
 
   static JsonNode write(Value value) {
-    return switch (value.type()) {
-      case NULL -> JSON.nullNode();
-      case BOOL -> JSON.booleanNode(((Value.Bool) value).value());
-      case INT -> integer(((Value.Int) value).value());
-      case FLOAT64 -> JSON.numberNode(((Value.Float64) value).value());
-      case FLOAT32 -> JSON.numberNode(((Value.Float32) value).value());
-      case TEXT -> JSON.textNode(((Value.Text) value).value());
-      case LIST -> {
-        ArrayNode items = JSON.arrayNode();
-        ((Value.Items) value).values().forEach(item -> items.add(write(item)));
-        yield items;
-      }
-      case MAP -> {
-        ObjectNode fields = JSON.objectNode();
-        ((Value.Fields) value).values().forEach((key, item) -> fields.set(key, write(item)));
-        yield fields;
+    return switch (value) {
+      case Value.Null _ -> JSON.nullNode();
+      case Value.Bool(boolean flag) -> JSON.booleanNode(flag);
+      case Value.Int(long whole) -> integer(whole);
+      case Value.Float64(double real) -> JSON.numberNode(real);
+      case Value.Float32(float real) -> JSON.numberNode(real);
+      case Value.Text(String text) -> JSON.textNode(text);
+      case Value.Items(var items) ->
+          JSON.arrayNode().addAll(items.stream().map(ValueJson::write).toList());
+      case Value.Fields(var fields) -> {
+        ObjectNode object = JSON.objectNode();
+        fields.forEach((key, item) -> object.set(key, write(item)));
+        yield object;
       }
     };
   }
