@@ -94,7 +94,6 @@
     <iceberg.version>1.12.0</iceberg.version>
     <jackson.version>2.23.1</jackson.version>
     <jackson-3.version>3.3.1</jackson-3.version>
-    <jna.version>5.19.1</jna.version>
     <jspecify.version>1.0.1</jspecify.version>
     <kafka-rocksdb.version>10.1.3</kafka-rocksdb.version>
     <kafka.version>4.3.1</kafka.version>
@@ -517,11 +516,6 @@
         <groupId>com.github.hypfvieh</groupId>
         <artifactId>dbus-java-transport-native-unixsocket</artifactId>
         <version>${dbus-java.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>net.java.dev.jna</groupId>
-        <artifactId>jna</artifactId>
-        <version>${jna.version}</version>
       </dependency>
       <dependency>
         <groupId>org.rocksdb</groupId>

@@ -92,10 +92,6 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
-      <groupId>net.java.dev.jna</groupId>
-      <artifactId>jna</artifactId>
-    </dependency>
-    <dependency>
       <groupId>de.siegmar</groupId>
       <artifactId>fastcsv</artifactId>
     </dependency>
@@ -331,7 +327,6 @@
                   <exclude>org.bouncycastle:*</exclude>
                   <!-- The same list is in src/assembly/installed.xml. -->
                   <exclude>org.rocksdb:*</exclude>
-                  <exclude>net.java.dev.jna:*</exclude>
                   <exclude>at.yawk.lz4:*</exclude>
                   <exclude>fr.acinq.secp256k1:*</exclude>
                   <exclude>io.netty:netty-codec-native-quic</exclude>

@@ -12,7 +12,6 @@
       <!-- Libraries with native code. The others are in defradb.jar and libraries.jar. -->
       <includes>
         <include>org.rocksdb:*</include>
-        <include>net.java.dev.jna:*</include>
         <include>at.yawk.lz4:*</include>
         <include>fr.acinq.secp256k1:*</include>
         <include>io.netty:netty-codec-native-quic</include>

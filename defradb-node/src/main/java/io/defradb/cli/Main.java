@@ -35,8 +35,7 @@ public final class Main {
       System.err.println("Error: " + notUtf8.getMessage());
       code = 1;
     }
-    // Since Java 21, exit searches all jars for a logger, which takes a quarter of a client
-    // command.
+    // System.exit searches all jars for a logger, which takes a quarter of a client command.
     if (code != 0 || hasOtherUserThreads()) {
       System.exit(code);
     }

@@ -1,83 +1,57 @@
 package io.defradb.keyring;
 
-import com.sun.jna.Memory;
-import com.sun.jna.Native;
-import com.sun.jna.Pointer;
-import com.sun.jna.Structure;
-import com.sun.jna.WString;
-import com.sun.jna.ptr.IntByReference;
-import com.sun.jna.ptr.PointerByReference;
-import com.sun.jna.win32.StdCallLibrary;
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemoryLayout;
+import java.lang.foreign.MemoryLayout.PathElement;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.StructLayout;
+import java.lang.foreign.SymbolLookup;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Stores passwords in the Windows Credential Manager, as generic credentials with the target {@code
- * <service>:<name>}.
+ * <service>:<name>}. It calls the functions of {@code wincred.h} on 64-bit Windows.
  */
+@SuppressWarnings("restricted") // the launcher enables native access
 final class WindowsCredentials implements CredentialStore {
   private static final int TYPE_GENERIC = 1;
   private static final int PERSIST_LOCAL_MACHINE = 2;
   private static final int BLOB_BYTES_MAX = 2560;
   private static final int ERROR_NOT_FOUND = 1168;
   private static final int ERROR_NO_SUCH_LOGON_SESSION = 1312;
+  private static final String LAST_ERROR = "GetLastError";
 
-  /** The functions of {@code wincred.h}. */
-  interface Advapi32 extends StdCallLibrary {
-    boolean CredReadW(WString target, int type, int flags, PointerByReference credential);
+  /** The structure {@code CREDENTIALW}. */
+  private static final StructLayout CREDENTIAL =
+      MemoryLayout.structLayout(
+          JAVA_INT.withName("Flags"),
+          JAVA_INT.withName("Type"),
+          ADDRESS.withName("TargetName"),
+          ADDRESS.withName("Comment"),
+          JAVA_LONG.withName("LastWritten"),
+          JAVA_INT.withName("CredentialBlobSize"),
+          MemoryLayout.paddingLayout(Integer.BYTES),
+          ADDRESS.withName("CredentialBlob"),
+          JAVA_INT.withName("Persist"),
+          JAVA_INT.withName("AttributeCount"),
+          ADDRESS.withName("Attributes"),
+          ADDRESS.withName("TargetAlias"),
+          ADDRESS.withName("UserName"));
 
-    boolean CredWriteW(Credential credential, int flags);
-
-    boolean CredDeleteW(WString target, int type, int flags);
-
-    boolean CredEnumerateW(
-        WString filter, int flags, IntByReference count, PointerByReference credentials);
-
-    void CredFree(Pointer buffer);
-  }
-
-  /** The structure {@code CREDENTIALW}. JNA needs public fields. */
-  @Structure.FieldOrder({
-    "flags",
-    "type",
-    "target",
-    "comment",
-    "lastWritten",
-    "blobBytes",
-    "blob",
-    "persist",
-    "attributeCount",
-    "attributes",
-    "alias",
-    "user"
-  })
-  public static final class Credential extends Structure {
-    public int flags;
-    public int type;
-    public @Nullable WString target;
-    public @Nullable WString comment;
-    public long lastWritten;
-    public int blobBytes;
-    public @Nullable Pointer blob;
-    public int persist;
-    public int attributeCount;
-    public @Nullable Pointer attributes;
-    public @Nullable WString alias;
-    public @Nullable WString user;
-
-    public Credential() {}
-
-    Credential(Pointer memory) {
-      super(memory);
-      read();
-    }
-  }
-
-  private final Advapi32 windows = Native.load("Advapi32", Advapi32.class);
+  private final SymbolLookup library = SymbolLookup.libraryLookup("Advapi32", Arena.global());
   private final String prefix;
 
   WindowsCredentials(String service) {
@@ -86,76 +60,119 @@ final class WindowsCredentials implements CredentialStore {
 
   @Override
   public Optional<String> read(String name) throws IOException {
-    var found = new PointerByReference();
-    if (!isFound(windows.CredReadW(new WString(prefix + name), TYPE_GENERIC, 0, found))) {
-      return Optional.empty();
-    }
-    try {
-      var credential = new Credential(found.getValue());
-      Pointer blob = credential.blob;
-      return Optional.of(
-          blob == null
-              ? ""
-              : new String(blob.getByteArray(0, credential.blobBytes), StandardCharsets.UTF_8));
-    } finally {
-      windows.CredFree(found.getValue());
+    try (var arena = Arena.ofConfined()) {
+      MemorySegment found = arena.allocate(ADDRESS);
+      if (!call(arena, "CredReadW", target(arena, name), TYPE_GENERIC, 0, found)) {
+        return Optional.empty();
+      }
+      MemorySegment credential = owned(found, CREDENTIAL.byteSize(), arena);
+      int bytes = credential.get(JAVA_INT, offset("CredentialBlobSize"));
+      MemorySegment blob = credential.get(ADDRESS, offset("CredentialBlob")).reinterpret(bytes);
+      return Optional.of(new String(blob.toArray(JAVA_BYTE), UTF_8));
     }
   }
 
   @Override
   public void write(String name, String password) throws IOException {
-    byte[] bytes = password.getBytes(StandardCharsets.UTF_8);
+    byte[] bytes = password.getBytes(UTF_8);
     if (bytes.length > BLOB_BYTES_MAX) {
       throw new IOException("the key is too large for the Credential Manager");
     }
-    try (var blob = new Memory(BLOB_BYTES_MAX)) {
-      blob.write(0, bytes, 0, bytes.length);
-      var credential = new Credential();
-      credential.type = TYPE_GENERIC;
-      credential.target = new WString(prefix + name);
-      credential.user = new WString(name);
-      credential.blob = blob;
-      credential.blobBytes = bytes.length;
-      credential.persist = PERSIST_LOCAL_MACHINE;
-      if (!windows.CredWriteW(credential, 0)) {
-        throw lastError();
+    try (var arena = Arena.ofConfined()) {
+      MemorySegment credential = arena.allocate(CREDENTIAL);
+      credential.set(JAVA_INT, offset("Type"), TYPE_GENERIC);
+      credential.set(ADDRESS, offset("TargetName"), target(arena, name));
+      credential.set(ADDRESS, offset("UserName"), arena.allocateFrom(name, UTF_16LE));
+      credential.set(ADDRESS, offset("CredentialBlob"), arena.allocateFrom(JAVA_BYTE, bytes));
+      credential.set(JAVA_INT, offset("CredentialBlobSize"), bytes.length);
+      credential.set(JAVA_INT, offset("Persist"), PERSIST_LOCAL_MACHINE);
+      if (!call(arena, "CredWriteW", credential, 0)) {
+        throw failure(ERROR_NOT_FOUND);
       }
     }
   }
 
   @Override
   public void delete(String name) throws IOException {
-    isFound(windows.CredDeleteW(new WString(prefix + name), TYPE_GENERIC, 0));
+    try (var arena = Arena.ofConfined()) {
+      call(arena, "CredDeleteW", target(arena, name), TYPE_GENERIC, 0);
+    }
   }
 
   @Override
   public List<String> names() throws IOException {
-    var count = new IntByReference();
-    var found = new PointerByReference();
-    if (!isFound(windows.CredEnumerateW(new WString(prefix + "*"), 0, count, found))) {
-      return List.of();
-    }
-    try {
-      return Stream.of(found.getValue().getPointerArray(0, count.getValue()))
-          .map(Credential::new)
-          .filter(credential -> credential.type == TYPE_GENERIC)
-          .map(credential -> String.valueOf(credential.target).substring(prefix.length()))
+    try (var arena = Arena.ofConfined()) {
+      MemorySegment found = arena.allocate(ADDRESS);
+      MemorySegment foundCount = arena.allocate(JAVA_INT);
+      if (!call(arena, "CredEnumerateW", target(arena, "*"), 0, foundCount, found)) {
+        return List.of();
+      }
+      return owned(found, foundCount.get(JAVA_INT, 0) * ADDRESS.byteSize(), arena)
+          .elements(ADDRESS)
+          .map(pointer -> pointer.get(ADDRESS, 0).reinterpret(CREDENTIAL.byteSize()))
+          .filter(credential -> credential.get(JAVA_INT, offset("Type")) == TYPE_GENERIC)
+          .map(credential -> credential.get(ADDRESS, offset("TargetName")))
+          .map(target -> target.reinterpret(Integer.MAX_VALUE).getString(0, UTF_16LE))
+          .map(target -> target.substring(prefix.length()))
           .toList();
-    } finally {
-      windows.CredFree(found.getValue());
     }
   }
 
-  /** Returns false if the last call has found no credential, and throws for other errors. */
-  private static boolean isFound(boolean hasSucceeded) throws IOException {
-    if (!hasSucceeded && Native.getLastError() != ERROR_NOT_FOUND) {
-      throw lastError();
-    }
-    return hasSucceeded;
+  private MemorySegment target(Arena arena, String name) {
+    return arena.allocateFrom(prefix + name, UTF_16LE);
   }
 
-  private static IOException lastError() {
-    int code = Native.getLastError();
+  private static long offset(String field) {
+    return CREDENTIAL.byteOffset(PathElement.groupElement(field));
+  }
+
+  /** Returns the buffer that Windows has allocated for a result. Closing the arena frees it. */
+  private MemorySegment owned(MemorySegment pointer, long bytes, Arena arena) {
+    var free = FunctionDescriptor.ofVoid(ADDRESS);
+    return pointer
+        .get(ADDRESS, 0)
+        .reinterpret(bytes, arena, buffer -> invoke("CredFree", free, List.of(buffer)));
+  }
+
+  /**
+   * Calls a function that returns {@code BOOL}. Returns false if it has found no credential, and
+   * throws for other errors.
+   *
+   * @param arguments pointers and integers
+   */
+  private boolean call(Arena arena, String function, Object... arguments) throws IOException {
+    MemoryLayout[] types =
+        Stream.of(arguments)
+            .map(argument -> argument instanceof Integer ? JAVA_INT : ADDRESS)
+            .toArray(MemoryLayout[]::new);
+    StructLayout stateLayout = Linker.Option.captureStateLayout();
+    MemorySegment state = arena.allocate(stateLayout);
+    var values = new ArrayList<>(List.of(arguments));
+    values.addFirst(state);
+    var descriptor = FunctionDescriptor.of(JAVA_INT, types);
+    if ((int) invoke(function, descriptor, values, Linker.Option.captureCallState(LAST_ERROR))
+        != 0) {
+      return true;
+    }
+    int code = state.get(JAVA_INT, stateLayout.byteOffset(PathElement.groupElement(LAST_ERROR)));
+    if (code != ERROR_NOT_FOUND) {
+      throw failure(code);
+    }
+    return false;
+  }
+
+  private Object invoke(
+      String function, FunctionDescriptor descriptor, List<?> values, Linker.Option... options) {
+    try {
+      return Linker.nativeLinker()
+          .downcallHandle(library.findOrThrow(function), descriptor, options)
+          .invokeWithArguments(values);
+    } catch (Throwable unexpected) {
+      throw new IllegalStateException("cannot call " + function, unexpected);
+    }
+  }
+
+  private static IOException failure(int code) {
     return new IOException(
         code == ERROR_NO_SUCH_LOGON_SESSION
             ? "this logon session has no Credential Manager; use --keyring-backend file"

@@ -84,7 +84,7 @@ final class DatabaseServices implements AutoCloseable {
             config.acp().scope(),
             config.api().logins().isRequired(),
             backups(config, written, transfers),
-            new NodeCheckpoints(config, engine, clock, random),
+            new NodeCheckpoints(config, engine, clock),
             clock);
     engine.refreshViewsWith(httpApiFactory::refreshViews);
     if (!NativeMemory.isTrimmedByJava()) {

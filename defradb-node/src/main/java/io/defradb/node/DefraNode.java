@@ -638,7 +638,7 @@ public final class DefraNode implements AutoCloseable {
     public StoreControl store() {
       return new RunningStore(
           () -> databaseServices.engine(),
-          key -> keys = keys.replaceEncryption(config, key, random),
+          key -> keys = keys.replaceEncryption(config, key),
           random,
           verifying);
     }

@@ -1,16 +1,15 @@
 package io.defradb.node;
 
-import com.sun.jna.NativeLibrary;
-import io.defradb.logging.Loggers;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import javax.management.JMException;
-import javax.management.ObjectName;
-import org.slf4j.Logger;
 
 /**
  * Reduces the off-heap memory of the node's process by tuning glibc's malloc and periodically
@@ -23,7 +22,6 @@ import org.slf4j.Logger;
  * the heaps instead. Freed memory is periodically returned to the operating system. For one thread.
  */
 final class NativeMemory implements Runnable {
-  private static final Logger LOG = Loggers.get("node");
   private static final Path STATUS = Path.of("/proc/self/status");
   private static final long GROWTH_BYTES_MIN = 32L << 20;
 
@@ -40,8 +38,8 @@ final class NativeMemory implements Runnable {
   private long leastBytes = Long.MAX_VALUE;
 
   /**
-   * Returns whether the launcher has told the JVM to return freed memory. Asking the JVM itself,
-   * like {@link #trim}, would load some 300 classes of JMX.
+   * Returns whether the launcher has told the JVM to return freed memory. Linking a foreign
+   * function would slow the start.
    */
   static boolean isTrimmedByJava() {
     return Boolean.getBoolean("defradb.native.trimmed");
@@ -53,13 +51,8 @@ final class NativeMemory implements Runnable {
    */
   static void returnLargeBlocks() {
     if (Files.exists(STATUS) && VARIABLES.stream().allMatch(it -> System.getenv(it) == null)) {
-      try {
-        NativeLibrary.getProcess()
-            .getFunction("mallopt")
-            .invokeInt(new Object[] {LARGE_BLOCK_OPTION, LARGE_BLOCK_BYTES});
-      } catch (LinkageError another) {
-        LOG.debug("Cannot configure native memory, using the C library's defaults", another);
-      }
+      var mallopt = FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT);
+      call("mallopt", mallopt, LARGE_BLOCK_OPTION, LARGE_BLOCK_BYTES);
     }
   }
 
@@ -71,7 +64,7 @@ final class NativeMemory implements Runnable {
   public void run() {
     long bytes = residentBytes();
     if (leastBytes < bytes - GROWTH_BYTES_MIN) {
-      trim();
+      call("malloc_trim", FunctionDescriptor.of(JAVA_INT, JAVA_LONG), 0L);
       leastBytes = residentBytes();
     } else {
       leastBytes = Math.min(leastBytes, bytes);
@@ -93,19 +86,23 @@ final class NativeMemory implements Runnable {
   }
 
   /**
-   * Returns free native memory by the JVM's own command, which knows the C library and needs
-   * neither rights nor flags.
+   * Calls a function of glibc. Does nothing with other C libraries, and in a program without native
+   * access, for which the JVM would print a warning.
    */
-  static void trim() {
-    try {
-      ManagementFactory.getPlatformMBeanServer()
-          .invoke(
-              new ObjectName("com.sun.management:type=DiagnosticCommand"),
-              "systemTrimNativeHeap",
-              new Object[0],
-              new String[0]);
-    } catch (JMException | RuntimeException | LinkageError unsupported) {
-      // Other C libraries, and JVMs without the command, have no such heaps or keep them.
+  @SuppressWarnings("restricted")
+  private static void call(String name, FunctionDescriptor descriptor, Object... arguments) {
+    if (NativeMemory.class.getModule().isNativeAccessEnabled()) {
+      Linker linker = Linker.nativeLinker();
+      linker
+          .defaultLookup()
+          .find(name)
+          .ifPresent(function -> {
+            try {
+              linker.downcallHandle(function, descriptor).invokeWithArguments(arguments);
+            } catch (Throwable unexpected) {
+              throw new IllegalStateException("cannot call " + name, unexpected);
+            }
+          });
     }
   }
 }

@@ -25,7 +25,6 @@ import io.defradb.storage.rocksdb.FormatFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
-import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -43,15 +42,12 @@ final class NodeCheckpoints implements CheckpointSource {
   private final NodeConfig config;
   private final DatabaseEngine engine;
   private final InstantSource clock;
-  private final SecureRandom random;
   private final Semaphore open = new Semaphore(OPEN_MAX);
 
-  NodeCheckpoints(
-      NodeConfig config, DatabaseEngine engine, InstantSource clock, SecureRandom random) {
+  NodeCheckpoints(NodeConfig config, DatabaseEngine engine, InstantSource clock) {
     this.config = config;
     this.engine = engine;
     this.clock = clock;
-    this.random = random;
   }
 
   @Override
@@ -140,7 +136,7 @@ final class NodeCheckpoints implements CheckpointSource {
 
   private SortedMap<String, Bytes> keys() {
     SortedMap<String, Bytes> keys = new TreeMap<>();
-    Keyring keyring = NodeKeys.keyring(config.keys(), random);
+    Keyring keyring = NodeKeys.keyring(config.keys());
     if (keyring != null) {
       var names = new TreeSet<>(keyring.names());
       names.addAll(List.of(Keyring.ENCRYPTION_KEY, Keyring.PEER_KEY, Keyring.NODE_IDENTITY_KEY));

@@ -7,11 +7,14 @@ import io.defradb.engine.StoreLocation;
 import io.defradb.http.acme.AcmeSettings;
 import io.defradb.http.audit.AuditSettings;
 import io.defradb.http.login.LoginSettings;
+import io.defradb.identity.FileKeyring;
 import io.defradb.identity.Identity;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -310,12 +313,16 @@ public record NodeConfig(
   /**
    * A keyring of files.
    *
-   * @param secret password; if empty, the start fails
+   * @param hasSecret whether there is a password; the start fails without one
+   * @param opener opens the keyring, while the node opens its store
    */
-  public record KeyringFolder(Path directory, String secret) {
-    @Override
-    public String toString() {
-      return "KeyringFolder[directory=" + directory + "]";
+  public record KeyringFolder(Path directory, boolean hasSecret, Supplier<FileKeyring> opener) {
+    /** Describes the keyring with this password. */
+    public KeyringFolder(Path directory, String secret) {
+      this(
+          directory,
+          !secret.isEmpty(),
+          () -> new FileKeyring(directory, secret, new SecureRandom()));
     }
   }
 

@@ -40,7 +40,7 @@ record NodeKeys(
   private static final int AES_BYTES = 32;
 
   static NodeKeys open(NodeConfig config, SecureRandom random) {
-    Keyring keyring = keyring(config.keys(), random);
+    Keyring keyring = keyring(config.keys());
     KeyType identityType = config.keys().defaultType();
     if (keyring == null) {
       return new NodeKeys(
@@ -68,7 +68,7 @@ record NodeKeys(
    * Reads the encryption key without generating any key; {@code null} = the store is not encrypted.
    */
   static @Nullable Bytes storedEncryption(NodeConfig config) {
-    Keyring keyring = keyring(config.keys(), new SecureRandom());
+    Keyring keyring = keyring(config.keys());
     return keyring == null || !config.store().isEncrypted()
         ? null
         : Bytes.wrap(
@@ -78,19 +78,18 @@ record NodeKeys(
   }
 
   /** Stores a new encryption key in the keyring, and returns the keys with it. */
-  NodeKeys replaceEncryption(NodeConfig config, Bytes key, SecureRandom random) {
-    Objects.requireNonNull(keyring(config.keys(), random))
-        .set(Keyring.ENCRYPTION_KEY, key.toArray());
+  NodeKeys replaceEncryption(NodeConfig config, Bytes key) {
+    Objects.requireNonNull(keyring(config.keys())).set(Keyring.ENCRYPTION_KEY, key.toArray());
     return new NodeKeys(key, identity, peer, account, fleet);
   }
 
-  static @Nullable Keyring keyring(NodeConfig.Keys keys, SecureRandom random) {
+  static @Nullable Keyring keyring(NodeConfig.Keys keys) {
     String namespace = keys.systemKeyring();
     if (namespace != null) {
       return SystemKeyring.open(namespace, new DaemonThreads("keyring"));
     }
     NodeConfig.KeyringFolder folder = keys.keyring();
-    return folder == null ? null : new FileKeyring(folder.directory(), folder.secret(), random);
+    return folder == null ? null : folder.opener().get();
   }
 
   /** Returns the peer key. It is generated in any case, but read only if there is a network. */

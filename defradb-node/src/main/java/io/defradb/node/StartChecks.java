@@ -40,8 +40,8 @@ public final class StartChecks {
           ErrorCode.INVALID_CONFIG, "secure WebSockets need the ACME settings of the HTTP API");
     }
     NodeConfig.KeyringFolder keyring = config.keys().keyring();
-    if (keyring != null) {
-      FileKeyring.requireSecret(keyring.secret());
+    if (keyring != null && !keyring.hasSecret()) {
+      throw FileKeyring.missingSecret();
     }
     NodeConfig.Acp acp = config.acp();
     LoginSettings logins = config.api().logins();

@@ -57,7 +57,7 @@ class LauncherTest {
     command.directory(folder.resolve("bin").toFile()).redirectErrorStream(true);
     command.environment().remove("MALLOC_ARENA_MAX");
     command.environment().put("JAVA_HOME", folder.toString());
-    command.environment().put("JAVA_VERSION", "17.0.1");
+    command.environment().put("JAVA_VERSION", "25.0.1");
     command.environment().putAll(environment);
     try (var out = command.start().getInputStream()) {
       return new String(out.readAllBytes(), StandardCharsets.UTF_8);
@@ -88,11 +88,17 @@ class LauncherTest {
   }
 
   @Test
-  void givenAJavaThatOnlyTellsItsVersion_whenANodeIsStarted_thenTheOptionsAreForThatVersion()
+  void givenAnEarlyAccessJava_whenANodeIsStarted_thenItRuns() throws IOException {
+    assertThat(start(Map.of("JAVA_VERSION", "26-ea"))).contains(" start\n");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1.8.0", "17.0.1", "24"})
+  void givenAnOlderJava_whenANodeIsStarted_thenTheMessageNamesBothVersions(String version)
       throws IOException {
-    assertThat(start(Map.of("JAVA_VERSION", "26-ea")))
-        .contains(" --sun-misc-unsafe-memory-access=allow ")
-        .doesNotContain("COMPAT");
+    assertThat(start(Map.of("JAVA_VERSION", version)))
+        .startsWith("Error: DefraDB needs Java 25 or newer")
+        .contains("is Java " + version);
   }
 
   @Test
@@ -139,11 +145,11 @@ class LauncherTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"-Dany=1, true", "-XX:ArchiveClassesAtExit=new.jsa, false"})
-  void givenAnArchiveOfClasses_whenANodeIsStarted_thenItIsUsedUnlessJavaMakesAnother(
+  @CsvSource({"-Dany=1, true", "-XX:AOTConfiguration=new.aotconf, false"})
+  void givenAnAotCache_whenANodeIsStarted_thenItIsUsedUnlessJavaMakesAnother(
       String options, boolean isUsed) throws IOException {
-    Files.createFile(Files.createDirectories(folder.resolve("lib")).resolve("node-17.0.1.jsa"));
-    assertThat(start(Map.of("DEFRADB_JAVA_OPTS", options)).contains("-XX:SharedArchiveFile="))
+    Files.createFile(Files.createDirectories(folder.resolve("lib")).resolve("node-25.0.1.aot"));
+    assertThat(start(Map.of("DEFRADB_JAVA_OPTS", options)).contains("-XX:AOTCache="))
         .isEqualTo(isUsed);
   }
 

@@ -1,8 +1,5 @@
 package io.defradb.node;
 
-import com.sun.jna.Native;
-import com.sun.jna.Pointer;
-
 /**
  * Frees a large block of native memory, allocates a smaller one, and prints whether the system gets
  * the memory back automatically.
@@ -17,12 +14,12 @@ final class LargeBlockProgram {
   private LargeBlockProgram() {}
 
   /** Runs the program. Any argument applies the settings of a node first. */
-  public static void main(String[] arguments) {
+  public static void main(String[] arguments) throws Throwable {
     if (arguments.length > 0) {
       NativeMemory.returnLargeBlocks();
     }
-    Native.free(Native.malloc(LARGE_BYTES));
-    long block = Native.malloc(SMALLER_BYTES);
-    System.out.println((new Pointer(block - Long.BYTES).getLong(0) & MAPPED_ALONE) != 0);
+    Malloc.free(Malloc.allocate(LARGE_BYTES));
+    long block = Malloc.allocate(SMALLER_BYTES);
+    System.out.println((Malloc.sizeField(block) & MAPPED_ALONE) != 0);
   }
 }

@@ -3,8 +3,6 @@ package io.defradb.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.sun.jna.Native;
-import com.sun.jna.Pointer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,7 +25,9 @@ class NativeMemoryTest {
   private static String isReturned(String... arguments) throws Exception {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-cp", System.getProperty("java.class.path")));
+    command.addAll(
+        List.of(
+            "--enable-native-access=ALL-UNNAMED", "-cp", System.getProperty("java.class.path")));
     command.add(LargeBlockProgram.class.getName());
     command.addAll(List.of(arguments));
     var builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
@@ -40,19 +40,17 @@ class NativeMemoryTest {
 
   /** One block in a hundred stays in use, so that the C library returns no memory automatically. */
   @Test
-  void givenFreedNativeMemory_whenTheProcessHasGrown_thenTheSystemGetsItBack() {
+  void givenFreedNativeMemory_whenTheProcessHasGrown_thenTheSystemGetsItBack() throws Throwable {
     assumeTrue(NativeMemory.residentBytes() > 0, "the system does not say what a process holds");
     var memory = new NativeMemory();
     memory.run();
     List<Long> blocks = new ArrayList<>();
     for (int i = 0; i < BLOCKS; i++) {
-      long block = Native.malloc(BLOCK_BYTES);
-      new Pointer(block).setMemory(0, BLOCK_BYTES, (byte) 1);
-      blocks.add(block);
+      blocks.add(Malloc.allocate(BLOCK_BYTES));
     }
     for (int i = 0; i < BLOCKS; i++) {
       if (i % 100 != 99) {
-        Native.free(blocks.get(i));
+        Malloc.free(blocks.get(i));
       }
     }
     long before = NativeMemory.residentBytes();
@@ -61,7 +59,7 @@ class NativeMemoryTest {
 
     assertThat(before - NativeMemory.residentBytes()).isGreaterThan(BLOCKS / 2L * BLOCK_BYTES);
     for (int i = 99; i < BLOCKS; i += 100) {
-      Native.free(blocks.get(i));
+      Malloc.free(blocks.get(i));
     }
   }
 }

@@ -64,22 +64,9 @@ public final class Terminal {
     return isAttached() && !Files.isRegularFile(ERROR);
   }
 
-  /**
-   * Returns whether both input and output are a terminal. Since Java 22 a console exists without
-   * one, too.
-   */
-  @SuppressWarnings("SystemConsoleNull") // newer JVMs are handled below
+  /** Returns whether both input and output are a terminal. */
   public static boolean isAttached() {
     Console console = System.console();
-    if (console == null) {
-      return false;
-    }
-    try {
-      return (boolean) Console.class.getMethod("isTerminal").invoke(console);
-    } catch (NoSuchMethodException before22) {
-      return true;
-    } catch (ReflectiveOperationException unknown) {
-      return false;
-    }
+    return console != null && console.isTerminal();
   }
 }

@@ -56,7 +56,7 @@ final class MisspelledSettings {
       }
     }
     for (String key : keys) {
-      if (known.contains(key) || key.equals("tls")) {
+      if (known.contains(key) || UnknownSettings.OF_REFERENCE.contains(key) || key.equals("tls")) {
         continue;
       }
       // A section without settings may hold values that the right section repeats.

@@ -17,8 +17,7 @@ final class UnknownSettings {
   private static final String PREFIX = "DEFRA_";
 
   /** Settings of the Go node that this node does not need. */
-  private static final Set<String> OF_REFERENCE =
-      Set.of("lens.runtime", "log.caller", "net.relayenabled");
+  static final Set<String> OF_REFERENCE = Set.of("lens.runtime", "log.caller", "net.relayenabled");
 
   /** A second name of {@code api.tls}, in the file only. */
   private static final String TLS = "tls";

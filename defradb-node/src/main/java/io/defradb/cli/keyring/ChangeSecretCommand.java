@@ -13,7 +13,6 @@ import io.defradb.identity.FileKeyring;
 import io.defradb.storage.rocksdb.StoreFolder;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.List;
 
 /**
@@ -37,10 +36,10 @@ final class ChangeSecretCommand {
       throw new CommandException(
           "the system keyring has no secret of DefraDB: change its password in the system");
     }
-    String current = KeyringSecret.of(settings);
-    var keyring = new FileKeyring(settings.keyringFolder(), current, new SecureRandom());
+    var current = new KeyringSecret(settings);
+    FileKeyring keyring = current.get();
     String next = read(call);
-    if (next.equals(current)) {
+    if (next.equals(current.password())) {
       throw new CommandException("the new secret equals DEFRA_KEYRING_SECRET");
     }
     if (keyring.names().isEmpty()) {

@@ -68,8 +68,7 @@ public final class KeyringGroup {
       LogSettingsReader.apply(settings); // or libraries would log to standard output
       return SystemKeyring.open(namespace, new DaemonThreads("keyring"));
     }
-    return new FileKeyring(
-        settings.keyringFolder(), KeyringSecret.of(settings), new SecureRandom());
+    return new KeyringSecret(settings).get();
   }
 
   private static void keep(Call call) {

@@ -213,12 +213,15 @@ public final class NodeConfigs {
         : Quantities.parseSize(given);
   }
 
+  private static NodeConfig.KeyringFolder keyringFolder(Settings settings) {
+    var secret = new KeyringSecret(settings);
+    return new NodeConfig.KeyringFolder(settings.keyringFolder(), secret.isGiven(), secret);
+  }
+
   private static NodeConfig.Keys keys(Settings settings) {
     String namespace = settings.isOn(Setting.NO_KEYRING) ? null : settings.systemKeyring();
     var folder =
-        settings.isOn(Setting.NO_KEYRING) || namespace != null
-            ? null
-            : new NodeConfig.KeyringFolder(settings.keyringFolder(), KeyringSecret.of(settings));
+        settings.isOn(Setting.NO_KEYRING) || namespace != null ? null : keyringFolder(settings);
     KeyType type = KeyType.byWord(settings.text(Setting.DEFAULT_KEY_TYPE));
     return new NodeConfig.Keys(
         folder,

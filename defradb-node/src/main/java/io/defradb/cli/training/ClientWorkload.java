@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Runs the common {@code defradb client} commands in one process, while the JVM records the class
- * data archive (CDS or AOT cache) of commands. A command that fails ends the process with its code.
+ * Runs the common {@code defradb client} commands in one process, while the JVM records the AOT
+ * cache of commands. A command that fails ends the process with its code.
  */
 final class ClientWorkload {
   /** The system property with the URL of the node that the commands are sent to. */
@@ -17,13 +17,13 @@ final class ClientWorkload {
 
   /** A query with an identity file, which loads the code of signatures. */
   static final List<String> SIGNED_QUERY =
-      List.of("query", "--identity", "identity.json", "{ Person(limit: 3) { _docID name } }");
+      List.of("query", "--identity", "identity.json", "{ Note(limit: 3) { _docID text } }");
 
   private static final List<List<String>> COMMANDS =
       List.of(
-          SIGNED_QUERY,
           List.of("schema", "add", "type Note { text: String }"),
           List.of("collection", "create", "--name", "Note", "{\"text\": \"first\"}"),
+          SIGNED_QUERY,
           List.of(
               "collection",
               "update",

@@ -11,8 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A node started as a child process for the training run that records the JVM's class data archives
- * (CDS or AOT cache). It has a folder of its own and listens on free local ports.
+ * A node started as a child process for the training run that records the AOT caches. It has a
+ * folder of its own and listens on free local ports.
  */
 final class RunningNode implements AutoCloseable {
   private static final Pattern ADDRESS =
@@ -37,9 +37,9 @@ final class RunningNode implements AutoCloseable {
    * @param work folder for the node's files and log, also the current directory of the process
    * @param javaOptions options of the JVM, separated by blanks
    */
-  static RunningNode start(Path command, Path work, String name, String javaOptions)
+  static RunningNode start(Path command, Path work, String javaOptions)
       throws IOException, InterruptedException {
-    Path log = work.resolve(name + ".log");
+    Path log = work.resolve("node.log");
     Process process =
         process(
             command,
@@ -49,7 +49,7 @@ final class RunningNode implements AutoCloseable {
             List.of(
                 "start",
                 "--rootdir",
-                name,
+                "node",
                 "--url",
                 "127.0.0.1:0",
                 "--p2paddr",

@@ -5,30 +5,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.StringJoiner;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
- * Produces the JVM archives (CDS or AOT cache) that speed up the start of {@code defradb}, by
- * recording a node and client commands under a sample workload. Java records which classes they
- * load and, since Java 25, which methods they run often. Each recording becomes an archive, which
- * later starts map into memory.
+ * Produces the AOT caches that speed up the start of {@code defradb}, by recording a node and
+ * client commands under a sample workload. Java records which classes they load, and which methods
+ * they run often. Each recording becomes a cache, which later starts map into memory.
  *
  * @param command the package's program
  * @param work empty folder for nodes and recordings
  * @param requests number of requests that the node serves
  */
 record Training(Path command, Path work, int requests) {
-  private static final Pattern PEER_ID = Pattern.compile("\"ID\": \"([^\"]+)\"");
-  private static final Pattern PEER_ADDRESS = Pattern.compile("\"(/ip4/[^\"]+)\"");
-
-  /** The first version whose archives also have linked classes and method profiles. */
-  private static final int PROFILES_SINCE = 25;
-
   /** Java's default number of calls after which a method is compiled. */
   private static final int USUAL_CALLS = 200;
 
-  /** Java's default. It must stay below the threshold in {@code lib/jvm/java24.options}. */
+  /** Java's default. It must stay below the threshold in {@code lib/jvm/node.options}. */
   private static final int CALLS_IN_A_PROFILE = 5_000;
 
   /** A method gets a profile if it is called once in so many requests. */
@@ -60,39 +51,34 @@ record Training(Path command, Path work, int requests) {
   /** Returns the archives, named as the launcher expects them. */
   List<Path> run() throws IOException, InterruptedException {
     ClientWorkload.writeIdentity(work);
-    try (RunningNode peer = RunningNode.start(command, work, "peer", "")) {
-      var peerWorkload = new Workload(peer.url(), "peer");
-      peerWorkload.addTypes();
-      // The recorded node opens an existing store and keyring, and creates a key like a new node.
-      RunningNode.start(command, work, "node", "").close();
-      Files.delete(work.resolve("node/keys/peer-key"));
-      try (RunningNode node = RunningNode.start(command, work, "node", nodeRecording())) {
-        var workload = new Workload(node.url(), "node");
-        workload.addTypes();
-        // Java loads all classes of an archive with profiles at every start, also without peers.
-        if (!hasProfiles()) {
-          replicate(node, peer);
-          replicate(peer, node);
-          peerWorkload.run(requests / 20);
-        }
-        workload.run(requests);
-        workload.connectAndLeave();
-        client(node, ClientWorkload.SIGNED_QUERY);
-      }
-      recordClient(peer);
+    // The recorded node opens an existing store and keyring, and creates a key like a new node.
+    try (RunningNode node = RunningNode.start(command, work, "")) {
+      recordClient(node);
+    }
+    Files.delete(work.resolve("node/keys/peer-key"));
+    // Java loads all classes of a cache at every start, so the recorded node has no peers.
+    try (RunningNode node = RunningNode.start(command, work, nodeRecording())) {
+      var workload = new Workload(node.url());
+      workload.addTypes();
+      workload.run(requests);
+      workload.connectAndLeave();
+      RunningNode.run(
+          command,
+          work,
+          "",
+          ClientWorkload.arguments(node.url().toString(), ClientWorkload.SIGNED_QUERY));
     }
     return List.of(archive("node", "start"), archive("client", "client"));
   }
 
-  /** Records client commands. They go to the peer, so that the node's archive stays small. */
-  private void recordClient(RunningNode peer) throws IOException, InterruptedException {
+  private void recordClient(RunningNode node) throws IOException, InterruptedException {
     // On the machine of a node, every command reads that node's settings.
     Path root = Files.createDirectories(work.resolve(".defradb"));
-    Files.copy(work.resolve("peer/config.yaml"), root.resolve("config.yaml"));
-    String options = recording("client") + " -D" + ClientWorkload.NODE + "=" + peer.url();
-    if (hasProfiles()) { // a command ends before the methods of profiles are compiled
-      options += " -XX:+UnlockDiagnosticVMOptions -XX:-AOTRecordTraining";
-    }
+    Files.copy(work.resolve("node/config.yaml"), root.resolve("config.yaml"));
+    // A command ends before the methods of profiles are compiled.
+    String options =
+        "%s -D%s=%s -XX:+UnlockDiagnosticVMOptions -XX:-AOTRecordTraining"
+            .formatted(recording("client"), ClientWorkload.NODE, node.url());
     RunningNode.run(command, work, options, List.of("--prepare"));
   }
 
@@ -102,20 +88,14 @@ record Training(Path command, Path work, int requests) {
         && Files.exists(folder.resolve(file("client")));
   }
 
-  private static boolean hasProfiles() {
-    return Runtime.version().feature() >= PROFILES_SINCE;
-  }
-
   private static String file(String name) {
     // The launcher reads the version from a file of the JDK, in which 26-ea is 26.
     String version = System.getProperty("java.version", "").replaceFirst("[^0-9.].*", "");
-    return name + "-" + version + (hasProfiles() ? ".aot" : ".jsa");
+    return name + "-" + version + ".aot";
   }
 
   private static String recording(String name) {
-    return hasProfiles()
-        ? "-XX:AOTMode=record -XX:AOTConfiguration=" + name + ".aotconf"
-        : "-XX:ArchiveClassesAtExit=" + file(name);
+    return "-XX:AOTMode=record -XX:AOTConfiguration=" + name + ".aotconf";
   }
 
   /**
@@ -124,46 +104,21 @@ record Training(Path command, Path work, int requests) {
    */
   private String nodeRecording() {
     var options = new StringJoiner(" ").add(recording("node"));
-    if (hasProfiles()) {
-      int calls = Math.max(USUAL_CALLS, requests / REQUESTS_PER_CALL_MAX);
-      options.add("-XX:Tier3InvocationThreshold=" + calls);
-      options.add("-XX:Tier3MinInvocationThreshold=" + calls / 2);
-      options.add("-XX:Tier3CompileThreshold=" + calls * LOOP_ROUNDS_PER_CALL);
-      options.add("-XX:Tier4InvocationThreshold=" + CALLS_IN_A_PROFILE);
-      CLASS_LOADING.forEach(name -> options.add("-XX:CompileCommand=exclude," + name + "*::*"));
-    }
+    int calls = Math.max(USUAL_CALLS, requests / REQUESTS_PER_CALL_MAX);
+    options.add("-XX:Tier3InvocationThreshold=" + calls);
+    options.add("-XX:Tier3MinInvocationThreshold=" + calls / 2);
+    options.add("-XX:Tier3CompileThreshold=" + calls * LOOP_ROUNDS_PER_CALL);
+    options.add("-XX:Tier4InvocationThreshold=" + CALLS_IN_A_PROFILE);
+    CLASS_LOADING.forEach(name -> options.add("-XX:CompileCommand=exclude," + name + "*::*"));
     return options.toString();
   }
 
   /** Returns the archive of a recording. Java runs nothing of the program to make it. */
   private Path archive(String name, String word) throws IOException, InterruptedException {
-    if (hasProfiles()) {
-      String options =
-          "-XX:AOTMode=create -XX:AOTConfiguration=%s.aotconf -XX:AOTCache=%s %s"
-              .formatted(name, file(name), NO_MACHINE_CODE);
-      RunningNode.run(command, work, options, List.of(word));
-    }
+    String options =
+        "-XX:AOTMode=create -XX:AOTConfiguration=%s.aotconf -XX:AOTCache=%s %s"
+            .formatted(name, file(name), NO_MACHINE_CODE);
+    RunningNode.run(command, work, options, List.of(word));
     return work.resolve(file(name));
-  }
-
-  private void replicate(RunningNode from, RunningNode to)
-      throws IOException, InterruptedException {
-    client(from, List.of("p2p", "replicator", "set", "-c", Workload.COLLECTION, address(to)));
-  }
-
-  private String address(RunningNode node) throws IOException, InterruptedException {
-    String info = client(node, List.of("p2p", "info"));
-    Matcher id = PEER_ID.matcher(info);
-    Matcher address = PEER_ADDRESS.matcher(info);
-    if (!id.find() || !address.find()) {
-      throw new IOException("the node has no address for peers: " + info);
-    }
-    return address.group(1) + "/p2p/" + id.group(1);
-  }
-
-  private String client(RunningNode node, List<String> words)
-      throws IOException, InterruptedException {
-    return RunningNode.run(
-        command, work, "", ClientWorkload.arguments(node.url().toString(), words));
   }
 }

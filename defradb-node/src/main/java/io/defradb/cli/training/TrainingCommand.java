@@ -11,9 +11,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The program behind {@code bin/defradb --prepare}, which creates the JVM class data archives (CDS
- * or AOT cache) that make {@code defradb} start faster. It creates one for nodes and one for other
- * commands.
+ * The program behind {@code bin/defradb --prepare}, which creates the AOT caches that make {@code
+ * defradb} start faster. It creates one for nodes and one for other commands.
  */
 public final class TrainingCommand {
   private static final String USAGE =
@@ -21,8 +20,8 @@ public final class TrainingCommand {
       usage: TrainingCommand PROGRAM TARGET [REQUESTS]
         PROGRAM   bin/defradb
         TARGET    folder for the archives
-        REQUESTS  number of requests that the recorded node serves (default 500); with Java 25 or
-                  newer, methods that are used often are compiled earlier
+        REQUESTS  number of requests that the recorded node serves (default 500); methods that
+                  they use often are compiled earlier
       """;
 
   private static final int REQUESTS = 500;

@@ -11,9 +11,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Sends typical GraphQL requests to a node during the training run in which the JVM records its
- * class data archive (CDS or AOT cache). The requests create, change, read and query documents.
- * They depend only on their number, so that every package is made from the same ones.
+ * Sends typical GraphQL requests to a node during the training run in which the JVM records its AOT
+ * cache. The requests create, change, read and query documents. They depend only on their number,
+ * so that every package is made from the same ones.
  */
 final class Workload {
   static final String COLLECTION = "Person";
@@ -44,15 +44,10 @@ final class Workload {
 
   private final HttpClient http = HttpClient.newHttpClient();
   private final URI node;
-  private final String names;
   private String lastCreated = "";
 
-  /**
-   * @param names prefix of the documents' names, different for nodes that replicate with each other
-   */
-  Workload(URI node, String names) {
+  Workload(URI node) {
     this.node = node;
-    this.names = names;
   }
 
   void addTypes() throws IOException, InterruptedException {
@@ -76,7 +71,7 @@ final class Workload {
   }
 
   private String request(int number) {
-    String name = names + number / KINDS_OF_REQUESTS * KINDS_OF_REQUESTS;
+    String name = "person" + number / KINDS_OF_REQUESTS * KINDS_OF_REQUESTS;
     String document = "(docID: \"" + lastCreated + "\")";
     return switch (number % KINDS_OF_REQUESTS) {
       case 1, 2, 5, 9 -> "mutation { create_Person(input: {" + person(number) + "}) { _docID } }";
@@ -114,8 +109,7 @@ final class Workload {
   }
 
   private String person(int number) {
-    return "name: \""
-        + names
+    return "name: \"person"
         + number
         + "\", age: "
         + number % 90

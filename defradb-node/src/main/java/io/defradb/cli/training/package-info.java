@@ -1,6 +1,6 @@
 /**
- * Creates the JVM's class data archives (CDS or AOT cache) from a training run of the program, so
- * that later starts are faster. Entry point: {@link io.defradb.cli.training.TrainingCommand}.
+ * Creates the JVM's AOT caches from a training run of the program, so that later starts are faster.
+ * Entry point: {@link io.defradb.cli.training.TrainingCommand}.
  */
 @NullMarked
 package io.defradb.cli.training;

@@ -44,7 +44,8 @@ class NodeConfigsTest {
                 NodeConfig.Durability.SYNC,
                 Runtime.getRuntime().maxMemory() / 4));
     NodeConfig.KeyringFolder keyring = config.keys().keyring();
-    assertThat(keyring).isEqualTo(new NodeConfig.KeyringFolder(root.resolve("keys"), ""));
+    assertThat(keyring.directory()).isEqualTo(root.resolve("keys"));
+    assertThat(keyring.hasSecret()).isFalse();
     assertThat(config.net().isEnabled()).isTrue();
     assertThat(config.net().retryIntervals())
         .hasSize(7)

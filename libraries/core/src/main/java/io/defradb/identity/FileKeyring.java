@@ -57,7 +57,9 @@ public final class FileKeyring implements Keyring {
    * @param random a cryptographic source
    */
   public FileKeyring(Path directory, String secret, RandomGenerator random) {
-    requireSecret(secret);
+    if (secret.isEmpty()) {
+      throw missingSecret();
+    }
     this.directory = directory;
     this.secret = new DerivedKeyCache(secret);
     this.misreadSecrets =
@@ -69,11 +71,9 @@ public final class FileKeyring implements Keyring {
     this.random = random;
   }
 
-  /** Throws {@code DECRYPTION_FAILED} if the secret is empty. */
-  public static void requireSecret(String secret) {
-    if (secret.isEmpty()) {
-      throw new DefraException(ErrorCode.DECRYPTION_FAILED, "missing keyring secret");
-    }
+  /** Creates the error for an empty secret. */
+  public static DefraException missingSecret() {
+    return new DefraException(ErrorCode.DECRYPTION_FAILED, "missing keyring secret");
   }
 
   /** Creates the error for a missing key. */

@@ -2,7 +2,7 @@ package io.defradb.text;
 
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
-import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -11,7 +11,8 @@ import java.util.regex.Pattern;
 
 /** Parses and formats ages such as {@code 7d} and sizes such as {@code 200MB}. */
 public final class Quantities {
-  private static final String NUMBER = "(\\d{1,18}(?:\\.\\d{1,9})?) ?";
+  private static final int DECIMALS = 9;
+  private static final String NUMBER = "(\\d{1,18}(?:\\.\\d{1," + DECIMALS + "})?) ?";
   private static final Pattern AGE_PART = Pattern.compile("\\G" + NUMBER + "([a-z]+) ?");
   private static final Pattern SIZE = Pattern.compile(NUMBER + "(?:([KMGT])(I)?)?B?");
   private static final String PREFIXES = "KMGT";
@@ -21,12 +22,11 @@ public final class Quantities {
   /** Parses {@code 7d}, {@code 1h30m} or {@code 2 weeks}. Throws INVALID_ARGUMENT. */
   public static Duration parseAge(String text) {
     Matcher part = AGE_PART.matcher(text);
-    BigDecimal millis = BigDecimal.ZERO;
+    BigInteger millis = BigInteger.ZERO;
     int end = 0;
     while (part.find() && millis(part.group(2)) > 0) {
       millis =
-          millis.add(
-              new BigDecimal(part.group(1)).multiply(BigDecimal.valueOf(millis(part.group(2)))));
+          millis.add(scaled(part.group(1)).multiply(BigInteger.valueOf(millis(part.group(2)))));
       end = part.end();
     }
     if (!text.equals("0") && (end == 0 || end < text.length())) {
@@ -66,8 +66,8 @@ public final class Quantities {
       throw invalid("a size looks like 200MB or 1.5GiB", text);
     }
     int power = size.group(2) == null ? 0 : PREFIXES.indexOf(size.group(2)) + 1;
-    BigDecimal unit = BigDecimal.valueOf(size.group(3) == null ? 1000 : 1024).pow(power);
-    return toLong(new BigDecimal(size.group(1)).multiply(unit), text);
+    BigInteger unit = BigInteger.valueOf(size.group(3) == null ? 1000 : 1024).pow(power);
+    return toLong(scaled(size.group(1)).multiply(unit), text);
   }
 
   /** Formats a size in the largest unit that is exact. */
@@ -81,8 +81,17 @@ public final class Quantities {
     return bytes + "B";
   }
 
-  private static long toLong(BigDecimal number, String text) {
-    if (number.toBigInteger().bitLength() >= Long.SIZE) {
+  /**
+   * Returns a number in billionths. Initializing BigDecimal would take a tenth of a node's start.
+   */
+  private static BigInteger scaled(String number) {
+    int decimals = number.contains(".") ? number.length() - number.indexOf('.') - 1 : 0;
+    return new BigInteger(number.replace(".", "") + "0".repeat(DECIMALS - decimals));
+  }
+
+  private static long toLong(BigInteger scaled, String text) {
+    BigInteger number = scaled.divide(BigInteger.TEN.pow(DECIMALS));
+    if (number.bitLength() >= Long.SIZE) {
       throw invalid("the number is too large", text);
     }
     return number.longValue();

@@ -217,7 +217,7 @@ public abstract class LayerRules {
     onlyIn("org.springframework..", "io.defradb.spring..");
     onlyIn("de.siegmar..", "io.defradb.cli.rows");
     onlyIn("run.endive..", "io.defradb.lens..");
-    onlyIn("com.sun.jna..", "io.defradb.node..", "io.defradb.keyring");
+    onlyIn("java.lang.foreign..", "io.defradb.node", "io.defradb.keyring");
     onlyIn("org.freedesktop..", "io.defradb.keyring");
     onlyIn("com.nimbusds..", "io.defradb.http.login");
     onlyIn("org.shredzone..", "io.defradb.http.acme");

@@ -18,8 +18,6 @@ import java.util.stream.Stream;
  * training needs a POSIX shell and signals.
  */
 public final class PackageCommand {
-  static final int JAVA_MIN = 25;
-
   private PackageCommand() {}
 
   public static void main(String[] arguments) throws IOException, InterruptedException {
@@ -30,13 +28,6 @@ public final class PackageCommand {
       System.err.printf("Error: %s%n%s", invalid.getMessage(), PackageSettings.USAGE);
       System.exit(2);
       return;
-    }
-    if (Runtime.version().feature() < JAVA_MIN) {
-      System.err.printf(
-          "Error: packages need JDK %d or newer, and %s is Java %d. Set JAVA_HOME to a newer"
-              + " JDK.%n",
-          JAVA_MIN, System.getProperty("java.home"), Runtime.version().feature());
-      System.exit(1);
     }
     create(settings);
     System.out.println("created " + settings.target());

@@ -89,7 +89,6 @@ record Platform(OperatingSystem system, boolean isArm) {
       case WINDOWS ->
           List.of(
               "librocksdbjni-win64.dll",
-              "com/sun/jna/win32-x86-64/jnidispatch.dll",
               "fr/acinq/secp256k1/jni/native/mingw-x86_64/secp256k1-jni.dll",
               "META-INF/native/netty_quiche42_windows_x86_64.dll");
     };

@@ -25,10 +25,10 @@ shift /1
 goto word
 
 :run
-set options="@%home%\lib\jvm\common.options" "@%home%\lib\jvm\java24.options" "@%home%\lib\jvm\%role%.options" %heap%
+set options="@%home%\lib\jvm\common.options" "@%home%\lib\jvm\%role%.options" %heap%
 rem A jump to a missing label ends this script, but not its line. So Java runs outside of a script,
 rem and Ctrl-C does not lead to the question whether to terminate the batch job. npm does the same.
-endlocal & goto #ended# 2>nul || title %COMSPEC% & "%home%\runtime\bin\java.exe" %options% %archive% "-Djava.library.path=%home%\lib\native" "-Djna.boot.library.path=%home%\lib\native" --enable-native-access=io.defradb %DEFRADB_JAVA_OPTS% -m io.defradb/io.defradb.cli.Main %*
+endlocal & goto #ended# 2>nul || title %COMSPEC% & "%home%\runtime\bin\java.exe" %options% %archive% "-Djava.library.path=%home%\lib\native" --enable-native-access=io.defradb %DEFRADB_JAVA_OPTS% -m io.defradb/io.defradb.cli.Main %*
 
 rem If the command was typed in quotes, %~dp0 is right only in a subroutine.
 :locate

@@ -35,7 +35,6 @@ class LibrariesTest {
         "librocksdbjni-win64.dll");
     jar("secp256k1-linux.jar", "fr/acinq/secp256k1/jni/native/linux-x86_64/libsecp256k1-jni.so");
     jar("lz4.jar", "net/jpountz/util/linux/amd64/liblz4-java.so");
-    jar("jna.jar", "com/sun/jna/win32-x86-64/jnidispatch.dll");
     jar("secp256k1-mingw.jar", "fr/acinq/secp256k1/jni/native/mingw-x86_64/secp256k1-jni.dll");
     jar(
         "quic.jar",
@@ -50,7 +49,6 @@ class LibrariesTest {
         + " liblz4-java.so",
     "Mac OS X, aarch64, librocksdbjni-osx-arm64.dylib libnetty_quiche42_osx_aarch_64.dylib",
     "Windows 11, amd64, rocksdbjni-win64.dll secp256k1-jni.dll netty_quiche42_windows_x86_64.dll"
-        + " jnidispatch.dll"
   })
   void givenAPlatform_whenJarsAreUnpacked_thenOnlyItsLibrariesAreUnpacked(
       String system, String processor, String expected) throws IOException {
