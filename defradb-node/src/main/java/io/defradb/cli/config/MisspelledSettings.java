@@ -33,6 +33,9 @@ final class MisspelledSettings {
       Pattern.compile(
           "DEFRA_(?!.*(SERVICE_|PORT)).*(ACP|AUTH(?!OR)|AUDIT|TLS|SSL|OIDC|ENCRYPT|LOGIN).*");
 
+  private static final Pattern SECTION = Pattern.compile("(?i)^([^.]*\\.|api_)");
+  private static final Pattern PUNCTUATION = Pattern.compile("[^a-z0-9]");
+  private static final String API = "api.";
   private static final int LETTERS_PER_TYPO = 6;
 
   private MisspelledSettings() {}
@@ -92,11 +95,11 @@ final class MisspelledSettings {
    */
   private static int typos(String name, Setting setting) {
     int fewest = Integer.MAX_VALUE;
-    for (String given : List.of(name, name.replaceFirst("(?i)^([^.]*\\.|api_)", ""))) {
+    for (String given : List.of(name, SECTION.matcher(name).replaceFirst(""))) {
       for (String right :
           List.of(
               setting.key(),
-              setting.key().replaceFirst("^api\\.", ""),
+              setting.key().substring(setting.key().startsWith(API) ? API.length() : 0),
               Objects.requireNonNullElse(setting.flag(), setting.key()))) {
         int typos = Suggestions.distance(letters(given), letters(right));
         if (typos <= letters(right).length() / LETTERS_PER_TYPO) {
@@ -108,6 +111,6 @@ final class MisspelledSettings {
   }
 
   private static String letters(String name) {
-    return name.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "");
+    return PUNCTUATION.matcher(name.toLowerCase(Locale.ROOT)).replaceAll("");
   }
 }
