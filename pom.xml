@@ -82,6 +82,9 @@
     <aws-lightweight-client.version>0.1.24</aws-lightweight-client.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <commons-compress.version>1.28.0</commons-compress.version>
+    <commons-io.version>2.22.0</commons-io.version>
+    <commons-lang.version>3.22.0</commons-lang.version>
     <dbus-java.version>5.2.2</dbus-java.version>
     <duckdb.version>2.0.1.0</duckdb.version>
     <endive.version>1.3.1</endive.version>
@@ -486,6 +489,21 @@
         <groupId>com.github.davidmoten</groupId>
         <artifactId>aws-lightweight-client-java</artifactId>
         <version>${aws-lightweight-client.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-compress</artifactId>
+        <version>${commons-compress.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>${commons-io.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-lang3</artifactId>
+        <version>${commons-lang.version}</version>
       </dependency>
       <dependency>
         <groupId>de.siegmar</groupId>

@@ -1,12 +1,7 @@
 package io.defradb.backup;
 
-import static io.defradb.backup.TarReader.BLOCK;
-import static io.defradb.backup.TarReader.CHECKSUM;
-import static io.defradb.backup.TarReader.MAGIC;
-import static io.defradb.backup.TarReader.SIZE;
-import static io.defradb.backup.TarReader.TYPE;
-
 import io.defradb.error.DefraException;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -14,23 +9,28 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 
 /**
  * Writes one backup to a stream, as a tar archive of the files that a {@link FolderTarget} would
  * have.
  */
 public final class TarTarget implements BackupTarget {
-  private static final int MODE = 100;
-  private static final int TIME = 136;
+  private static final int OWNER_ONLY = 0600;
+  private static final int BUFFER_BYTES = 1 << 16;
   private static final int OBJECT_BYTES_MAX = 64 << 20;
 
   private final OutputStream out;
+  private final TarArchiveOutputStream tar;
   private final Instant time;
   private final List<Item> items = new ArrayList<>();
 
   /** Creates a target whose files have the modification time {@code time}. */
   public TarTarget(OutputStream out, Instant time) {
-    this.out = out;
+    this.out = new BufferedOutputStream(out, BUFFER_BYTES);
+    this.tar = new TarArchiveOutputStream(this.out, StandardCharsets.UTF_8.name());
+    tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);
     this.time = time;
   }
 
@@ -41,39 +41,28 @@ public final class TarTarget implements BackupTarget {
    */
   public static void unpack(InputStream in, BackupTarget target) throws IOException {
     var tar = new TarReader(in);
-    for (TarReader.Entry entry = tar.next(); entry != null; entry = tar.next()) {
-      if (entry.size() > OBJECT_BYTES_MAX) {
-        throw TarReader.damaged();
+    for (String name = tar.nextName(); name != null; name = tar.nextName()) {
+      if (tar.getCurrentEntry().getRealSize() > OBJECT_BYTES_MAX) {
+        throw TarReader.corrupt("damaged");
       }
-      if (BackupRepository.isObject(entry.name())) {
-        target.put(entry.name(), tar.readAllBytes());
+      if (BackupRepository.isObject(name)) {
+        target.put(name, tar.readAllBytes());
       }
     }
     in.transferTo(OutputStream.nullOutputStream()); // the writer of a pipe must not fail
   }
 
-  private static int padding(byte[] content) {
-    return Math.floorMod(-content.length, BLOCK);
-  }
-
   @Override
   public void put(String name, byte[] content) throws IOException {
-    byte[] header = new byte[BLOCK];
-    set(header, 0, name);
-    set(header, MODE, String.join("\0", "0000600", "0000000", "0000000"));
-    set(header, SIZE, "%011o".formatted(content.length));
-    set(header, TIME, "%011o".formatted(time.getEpochSecond()));
-    set(header, TYPE, "0");
-    set(header, MAGIC, String.join("\0", "ustar", "00"));
-    set(header, CHECKSUM, "%06o\0 ".formatted(TarReader.checksum(header)));
-    out.write(header);
-    out.write(content);
-    out.write(new byte[padding(content)]);
+    var entry = new TarArchiveEntry(name);
+    entry.setMode(OWNER_ONLY);
+    entry.setSize(content.length);
+    entry.setModTime(time.toEpochMilli());
+    tar.putArchiveEntry(entry);
+    tar.write(content);
+    tar.closeArchiveEntry();
+    out.flush();
     items.add(new Item(name, content.length, time));
-  }
-
-  private static void set(byte[] header, int at, String text) {
-    System.arraycopy(text.getBytes(StandardCharsets.US_ASCII), 0, header, at, text.length());
   }
 
   @Override
@@ -95,8 +84,8 @@ public final class TarTarget implements BackupTarget {
   @Override
   public void close() throws IOException {
     if (!list(BackupRepository.MANIFESTS).isEmpty()) {
-      out.write(new byte[2 * BLOCK]);
+      tar.finish();
+      out.flush();
     }
-    out.flush();
   }
 }

@@ -176,8 +176,8 @@ final class CopySearch {
 
   private @Nullable Finding searchTar(Path file, InputStream in, int depth) throws IOException {
     var tar = new TarReader(in);
-    for (TarReader.Entry entry = tar.next(); entry != null; entry = tar.next()) {
-      Finding found = search(file, baseName(entry.name()), tar, true, depth);
+    for (String name = tar.nextName(); name != null; name = tar.nextName()) {
+      Finding found = search(file, baseName(name), tar, true, depth);
       if (found != null) {
         return found;
       }

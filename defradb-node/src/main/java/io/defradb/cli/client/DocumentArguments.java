@@ -7,6 +7,7 @@ import io.defradb.cli.command.CommandException;
 import io.defradb.cli.command.Console;
 import io.defradb.document.JsonValueReader;
 import io.defradb.error.DefraException;
+import io.defradb.text.TextEncoding;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -57,12 +58,8 @@ final class DocumentArguments implements AutoCloseable {
    * returned as a whole, read from {@code rest}.
    */
   private static byte[] begun(String name, byte[] first, InputStream rest) throws IOException {
-    if (first[0] == (byte) 0xef) { // UTF-8 byte order mark: never the start of JSON
-      return Arrays.copyOfRange(first, 3, first.length);
-    }
-    boolean isUtf16 = first[0] <= 0 || first[1] == 0;
-    if (!isUtf16) {
-      return first;
+    if (TextEncoding.of(first).charset().equals(UTF_8)) {
+      return TextEncoding.toUncheckedUtf8(first);
     }
     byte[] more = rest.readNBytes(UTF_16_BYTES_MAX - first.length + 1);
     if (first.length + more.length > UTF_16_BYTES_MAX) {

@@ -2,6 +2,7 @@ package io.defradb.cli.rows;
 
 import io.defradb.cli.command.CommandException;
 import io.defradb.error.FileReason;
+import io.defradb.text.TextEncoding;
 import java.io.BufferedReader;
 import java.io.EOFException;
 import java.io.IOException;
@@ -29,13 +30,11 @@ public final class InputText {
   private static final String JSON_REJECTS = "{\"" + Row.REASON + "\"";
 
   private final InputFile file;
-  private final Charset charset;
-  private final int markBytes;
+  private final TextEncoding encoding;
 
-  private InputText(InputFile file, Charset charset, int markBytes) {
+  private InputText(InputFile file, TextEncoding encoding) {
     this.file = file;
-    this.charset = charset;
-    this.markBytes = markBytes;
+    this.encoding = encoding;
   }
 
   /**
@@ -50,9 +49,6 @@ public final class InputText {
     } catch (IOException e) {
       throw unreadable(file, e);
     }
-    if (new String(first, StandardCharsets.ISO_8859_1).equals(JSON_REJECTS)) {
-      return new InputText(file, StandardCharsets.UTF_8, 0);
-    }
     String start = HexFormat.of().formatHex(first, 0, Math.min(4, first.length));
     if (start.matches("504b0304|d0cf11e0")) {
       throw new CommandException(
@@ -62,20 +58,13 @@ public final class InputText {
       throw new CommandException(
           file.name() + " is Parquet, or compressed with another method than gzip: convert it");
     }
-    if (start.startsWith("efbbbf")) {
-      return new InputText(file, StandardCharsets.UTF_8, 3);
-    }
-    if (start.matches("fffe0000|0000feff")) {
-      return new InputText(file, Charset.forName("UTF-32"), 0);
-    }
-    if (start.matches("(fffe|feff).*")) {
-      return new InputText(file, StandardCharsets.UTF_16, 0);
-    }
-    if (named == null && start.matches("..00.*|00.*")) {
-      boolean isBig = start.startsWith("00");
-      return new InputText(file, isBig ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_16LE, 0);
-    }
-    return new InputText(file, named == null ? StandardCharsets.UTF_8 : named, 0);
+    TextEncoding detected = TextEncoding.of(first);
+    boolean isRejects = new String(first, StandardCharsets.ISO_8859_1).equals(JSON_REJECTS);
+    return new InputText(
+        file,
+        named == null || isRejects || detected.markBytes() > 0
+            ? detected
+            : new TextEncoding(named, 0));
   }
 
   /** The first characters of a text. */
@@ -101,18 +90,19 @@ public final class InputText {
 
   /** Returns the text from its beginning. */
   RowReader open() throws IOException {
-    return new RowReader(reader(charset.newDecoder()));
+    return new RowReader(reader(encoding.charset().newDecoder()));
   }
 
   private Reader reader(CharsetDecoder decoder) throws IOException {
     InputStream content = file.content();
-    content.skipNBytes(markBytes);
+    content.skipNBytes(encoding.markBytes());
     return new InputStreamReader(content, decoder);
   }
 
   private CommandException undecodable() throws IOException {
     CharsetDecoder lenient =
-        charset
+        encoding
+            .charset()
             .newDecoder()
             .onMalformedInput(CodingErrorAction.REPLACE)
             .onUnmappableCharacter(CodingErrorAction.REPLACE)
@@ -127,7 +117,7 @@ public final class InputText {
     return new CommandException(
         ("%s, line %s is not valid %s: name the file's encoding, such as --encoding windows-1252"
                 + " for the CSV of Excel in Western Europe and America")
-            .formatted(file.name(), line, charset.name()));
+            .formatted(file.name(), line, encoding.charset().name()));
   }
 
   private static CommandException unreadable(InputFile file, IOException e) {

@@ -3,6 +3,7 @@ package io.defradb.http.tls;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.error.FileReason;
+import io.defradb.text.MalformedTextException;
 import io.defradb.text.TextEncoding;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -43,8 +44,10 @@ record TlsFiles(String certificate, String key, String names) {
 
   private static String text(Path file) {
     try {
-      byte[] pem = TextEncoding.toUtf8IfText(Files.readAllBytes(file));
+      byte[] pem = TextEncoding.toUncheckedUtf8(Files.readAllBytes(file));
       return new String(pem, StandardCharsets.ISO_8859_1); // comments can have any encoding
+    } catch (MalformedTextException e) {
+      throw new DefraException(ErrorCode.INVALID_CONFIG, "open " + file + ": " + e.getMessage(), e);
     } catch (IOException unreadable) {
       throw new DefraException(
           ErrorCode.INVALID_CONFIG, "open " + file + ": " + FileReason.of(unreadable));

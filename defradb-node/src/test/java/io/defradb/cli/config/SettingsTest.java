@@ -278,7 +278,7 @@ class SettingsTest {
     assertThatThrownBy(this::settings)
         .hasMessage(
             "open .env: not valid UTF-8 in line 1, probably saved or typed in another encoding such"
-                + " as Windows-1252");
+                + " as Windows-1252; save it as UTF-8");
     Path file = folder.resolve("root/config.yaml");
     Files.createDirectories(file);
     assertThatThrownBy(this::settings).hasMessage("open " + file + ": is a directory");

@@ -1,6 +1,7 @@
 package io.defradb.client;
 
 import io.defradb.api.PublicApi;
+import io.defradb.text.MalformedTextException;
 import io.defradb.text.TextEncoding;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -51,7 +52,7 @@ public final class TrustedCertificates {
 
   private static X509ExtendedTrustManager trust(Path pem) {
     try {
-      var file = new ByteArrayInputStream(TextEncoding.toUtf8IfText(Files.readAllBytes(pem)));
+      var file = new ByteArrayInputStream(TextEncoding.toUncheckedUtf8(Files.readAllBytes(pem)));
       Collection<? extends Certificate> certificates =
           CertificateFactory.getInstance("X.509").generateCertificates(file);
       if (certificates.isEmpty()) {
@@ -67,7 +68,7 @@ public final class TrustedCertificates {
       return (X509ExtendedTrustManager) managers.getTrustManagers()[0];
     } catch (IOException e) {
       throw new IllegalArgumentException("it cannot be read: " + pem, e);
-    } catch (GeneralSecurityException e) {
+    } catch (GeneralSecurityException | MalformedTextException e) {
       throw new IllegalArgumentException("it contains something other than certificates", e);
     }
   }

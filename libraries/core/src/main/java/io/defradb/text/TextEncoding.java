@@ -1,5 +1,12 @@
 package io.defradb.text;
 
+import com.fasterxml.jackson.core.ErrorReportConfiguration;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamWriteConstraints;
+import com.fasterxml.jackson.core.io.ContentReference;
+import com.fasterxml.jackson.core.io.IOContext;
+import com.fasterxml.jackson.core.json.ByteSourceJsonBootstrapper;
+import com.fasterxml.jackson.core.util.BufferRecycler;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -10,17 +17,38 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * Detects the character encoding of input text and decodes it: UTF-8 with or without a byte-order
- * mark, or UTF-16. Editors, spreadsheets and shells save text in these forms; UTF-16 is the default
- * of PowerShell. Other encodings are rejected, because they cannot be identified reliably.
+ * The Unicode encoding of input text, as Jackson detects it. Editors, spreadsheets and shells save
+ * text with or without a byte-order mark, and UTF-16 is the default of PowerShell. Other encodings
+ * are rejected, because they cannot be identified reliably.
+ *
+ * @param markBytes the length of the byte-order mark; 0 = none
  */
-public final class TextEncoding {
-  /** The mark that editors put before a text; it is not part of the text. */
-  private static final char BYTE_ORDER_MARK = '\ufeff';
+public record TextEncoding(Charset charset, int markBytes) {
+  private static final String BYTE_ORDER_MARK = "\ufeff";
+  private static final String REMEDY = "; save it as UTF-8";
 
-  private static final int MARK_BYTES = 3;
-
-  private TextEncoding() {}
+  /** Returns the encoding of a text that begins with these bytes. */
+  public static TextEncoding of(byte[] text) {
+    byte[] head = {' ', ' ', ' ', ' '}; // Jackson needs four bytes
+    System.arraycopy(text, 0, head, 0, Math.min(text.length, head.length));
+    var context =
+        new IOContext(
+            StreamReadConstraints.defaults(),
+            StreamWriteConstraints.defaults(),
+            ErrorReportConfiguration.defaults(),
+            new BufferRecycler(),
+            ContentReference.unknown(),
+            false);
+    try {
+      var detector = new ByteSourceJsonBootstrapper(context, head, 0, head.length);
+      Charset charset = Charset.forName(detector.detectEncoding().getJavaName());
+      byte[] mark = BYTE_ORDER_MARK.getBytes(charset);
+      return new TextEncoding(
+          charset, Arrays.equals(mark, Arrays.copyOf(head, mark.length)) ? mark.length : 0);
+    } catch (IOException binary) {
+      return new TextEncoding(StandardCharsets.UTF_8, 0); // its reader reports the invalid bytes
+    }
+  }
 
   /** Reads a whole file. An unsupported encoding fails with an {@link IOException}. */
   public static String read(Path file) throws IOException {
@@ -46,58 +74,44 @@ public final class TextEncoding {
    * @throws MalformedTextException if the encoding is not supported
    */
   public static byte[] toUtf8(byte[] text) {
-    if (text.length > 1) {
-      int first = (text[0] & 0xff) << 8 | text[1] & 0xff;
-      if (first == 0xfeff || first != 0 && first >>> 8 == 0) {
-        return ofUtf16(text, StandardCharsets.UTF_16BE);
-      }
-      if (first == 0xfffe || first != 0 && (first & 0xff) == 0) {
-        return ofUtf16(text, StandardCharsets.UTF_16LE);
-      }
-    }
-    int invalid = Utf8.firstInvalid(text);
+    byte[] utf8 = toUncheckedUtf8(text);
+    int invalid = Utf8.firstInvalid(utf8);
     if (invalid >= 0) {
       throw new MalformedTextException(
           "not valid UTF-8 in line "
-              + line(text, invalid)
-              + ", probably saved or typed in another encoding such as Windows-1252");
+              + new String(utf8, 0, invalid + 1, StandardCharsets.ISO_8859_1).lines().count()
+              + ", probably saved or typed in another encoding such as Windows-1252"
+              + REMEDY);
     }
-    boolean isMarked =
-        text.length >= MARK_BYTES
-            && text[0] == (byte) 0xef
-            && text[1] == (byte) 0xbb
-            && text[2] == (byte) 0xbf;
-    return isMarked ? Arrays.copyOfRange(text, MARK_BYTES, text.length) : text;
+    return utf8;
   }
 
-  /** Converts text to UTF-8 and returns binary files, such as certificates, unchanged. */
-  public static byte[] toUtf8IfText(byte[] file) {
+  /**
+   * Converts like {@link #toUtf8}, but passes invalid UTF-8 on. It is for parsers that check or
+   * ignore such bytes, such as those of JSON and of certificates.
+   */
+  public static byte[] toUncheckedUtf8(byte[] text) {
+    TextEncoding encoding = of(text);
+    int start = encoding.markBytes;
+    if (encoding.charset.equals(StandardCharsets.UTF_8)) {
+      return start == 0 ? text : Arrays.copyOfRange(text, start, text.length);
+    }
     try {
-      return toUtf8(file);
-    } catch (MalformedTextException binary) {
-      return file;
+      ByteBuffer content = ByteBuffer.wrap(text, start, text.length - start);
+      return encoding
+          .charset
+          .newDecoder()
+          .decode(content)
+          .toString()
+          .getBytes(StandardCharsets.UTF_8);
+    } catch (CharacterCodingException e) {
+      throw new MalformedTextException(
+          "neither valid UTF-8 nor valid " + encoding.charset + REMEDY);
     }
   }
 
   /** Returns {@code text} without its byte-order mark, which a shell can pass on in an argument. */
   public static String withoutMark(String text) {
-    return text.indexOf(BYTE_ORDER_MARK) == 0 ? text.substring(1) : text;
-  }
-
-  private static byte[] ofUtf16(byte[] text, Charset order) {
-    try {
-      String decoded = order.newDecoder().decode(ByteBuffer.wrap(text)).toString();
-      return withoutMark(decoded).getBytes(StandardCharsets.UTF_8);
-    } catch (CharacterCodingException notUtf16) {
-      throw new MalformedTextException("neither valid UTF-8 nor valid UTF-16");
-    }
-  }
-
-  private static int line(byte[] text, int offset) {
-    int line = 1;
-    for (int at = 0; at < offset; at++) {
-      line += text[at] == '\n' ? 1 : 0;
-    }
-    return line;
+    return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
   }
 }

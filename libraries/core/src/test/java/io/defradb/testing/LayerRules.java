@@ -208,6 +208,7 @@ public abstract class LayerRules {
     onlyIn(
         "io.netty..",
         "io.defradb.http..",
+        "io.defradb.libp2p.protocol.mdns",
         "io.defradb.libp2p.quic..",
         "io.defradb.libp2p.transport.tcp..",
         "io.defradb.libp2p.transport.udp..",
@@ -216,6 +217,7 @@ public abstract class LayerRules {
         "io.defradb.replication.protocol.rpc..");
     onlyIn("org.springframework..", "io.defradb.spring..");
     onlyIn("de.siegmar..", "io.defradb.cli.rows");
+    onlyIn("org.apache.commons.compress..", "io.defradb.backup");
     onlyIn("run.endive..", "io.defradb.lens..");
     onlyIn("java.lang.foreign..", "io.defradb.node", "io.defradb.keyring");
     onlyIn("org.freedesktop..", "io.defradb.keyring");

@@ -18,6 +18,7 @@ class TextEncodingTest {
     "UTF-8, \ufeff",
     "UTF-16LE, \ufeff",
     "UTF-16BE, \ufeff",
+    "UTF-32LE, \ufeff",
     "UTF-16LE, ''",
     "UTF-16BE, ''"
   })
@@ -40,12 +41,25 @@ class TextEncodingTest {
         .isInstanceOf(MalformedTextException.class)
         .hasMessage(
             "not valid UTF-8 in line 2, probably saved or typed in another encoding such as"
-                + " Windows-1252");
+                + " Windows-1252; save it as UTF-8");
   }
 
   @Test
   void givenATextOfOneByteOrNone_whenDecoded_thenItIsRead() throws Exception {
     assertThat(TextEncoding.decode(new byte[0])).isEmpty();
     assertThat(TextEncoding.decode(new byte[] {'7'})).isEqualTo("7");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void givenOnlyAMark_whenDecoded_thenTheTextIsEmpty(String encoding) {
+    assertThat(TextEncoding.decode("\ufeff".getBytes(Charset.forName(encoding)))).isEmpty();
+  }
+
+  @Test
+  void givenTruncatedUtf16_whenDecoded_thenItIsRejected() {
+    assertThatThrownBy(() -> TextEncoding.decode(new byte[] {-1, -2, 'a', 0, 'b'}))
+        .isInstanceOf(MalformedTextException.class)
+        .hasMessage("neither valid UTF-8 nor valid UTF-16LE; save it as UTF-8");
   }
 }

@@ -4,7 +4,6 @@ import io.defradb.text.TextEncoding;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -42,7 +41,7 @@ final class FileChannel implements SignalChannel {
       byte[] bytes = new byte[(int) Math.min(BYTES_MAX, in.length() - at)];
       in.seek(at);
       in.readFully(bytes);
-      Charset charset = charset(bytes);
+      Charset charset = TextEncoding.of(bytes).charset(); // a shell may append in another one
       int whole = wholeLines(bytes, "\n".getBytes(charset));
       at += whole;
       String text = new String(bytes, 0, whole, charset);
@@ -53,18 +52,6 @@ final class FileChannel implements SignalChannel {
       }
       return List.of();
     }
-  }
-
-  /**
-   * Detects the encoding. A signal begins with an ASCII character, which has a zero byte beside it
-   * in UTF-16.
-   */
-  private static Charset charset(byte[] text) {
-    int first = text.length < 2 ? -1 : (text[0] & 0xff) << 8 | text[1] & 0xff;
-    if (first == 0xfffe || (first & 0xff) == 0) {
-      return StandardCharsets.UTF_16LE;
-    }
-    return first == 0xfeff || first >>> 8 == 0 ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_8;
   }
 
   /** Returns the number of bytes up to the end of the last complete line. */

@@ -74,7 +74,7 @@ final class TopicMapping {
       if (FieldValues.isAbsent(FieldKind.FLOAT64, payload)) {
         return List.of(new Reading.Empty(rule, Set.of()));
       }
-      Object json = JsonText.parse(TextEncoding.toUtf8IfText(payload.unsafeArray()));
+      Object json = JsonText.parse(TextEncoding.toUncheckedUtf8(payload.unsafeArray()));
       for (Object item : items(json)) {
         int position = readings.size();
         try {

@@ -1,6 +1,5 @@
 package io.defradb.libp2p.protocol.mdns;
 
-import io.defradb.error.DefraException;
 import io.defradb.libp2p.address.AddressReach;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.Host;
@@ -107,7 +106,7 @@ public final class MdnsDiscovery implements AutoCloseable {
 
   private void query() {
     if (!isClosed) {
-      group.send(DnsWriter.encode(DnsMessage.query(PeerAnnouncement.SERVICE)));
+      group.send(DnsMessage.query());
       query = host.loop().scheduleRecurring("Querying mDNS", pause, this::query);
       Duration doubled = pause.multipliedBy(2);
       pause = doubled.compareTo(LAST_PAUSE) < 0 ? doubled : LAST_PAUSE;
@@ -128,14 +127,12 @@ public final class MdnsDiscovery implements AutoCloseable {
     announcement = null;
     nextAnnouncementNanos = host.loop().nanoTime() + ANNOUNCEMENT_PAUSE.toNanos();
     PeerAnnouncement.of(name, new PeerAddresses(host.id(), host.addresses()))
-        .ifPresent(message -> group.send(DnsWriter.encode(message)));
+        .ifPresent(group::send);
   }
 
   private void received(AddressReach sender, Bytes datagram) {
-    DnsMessage message;
-    try {
-      message = DnsReader.decode(datagram);
-    } catch (DefraException malformed) {
+    DnsMessage message = DnsMessage.decode(datagram).orElse(null);
+    if (message == null) {
       return; // other programs use the group, too
     }
     if (message.isResponse()) {
@@ -143,8 +140,7 @@ public final class MdnsDiscovery implements AutoCloseable {
       if (!peers.isEmpty()) {
         later(() -> peers.forEach(this::found));
       }
-    } else if (message.questions().contains(PeerAnnouncement.SERVICE)
-        && !message.answers().contains(PeerAnnouncement.pointer(name))) {
+    } else if (message.asksForPeers() && !message.instances().contains(name)) {
       later(this::announceSoon);
     }
   }

@@ -13,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Builds and parses the mDNS records that announce a libp2p peer and its addresses in the local
@@ -21,8 +20,6 @@ import java.util.stream.Stream;
  * addresses as {@code dnsaddr=/ip4/…/p2p/ID}.
  */
 final class PeerAnnouncement {
-  static final String SERVICE = "_p2p._udp.local";
-
   private static final String TEXT_PREFIX = "dnsaddr=";
   private static final int TEXT_BYTES_MAX = 255;
   private static final int ADDRESSES_MAX = 16;
@@ -35,7 +32,7 @@ final class PeerAnnouncement {
    *
    * @param name random name of the peer, without the service
    */
-  static Optional<DnsMessage> of(String name, PeerAddresses peer) {
+  static Optional<Bytes> of(String name, PeerAddresses peer) {
     List<Multiaddr> own = peer.addresses().stream().filter(PeerAnnouncement::isDirect).toList();
     AddressReach widest =
         own.stream()
@@ -52,19 +49,9 @@ final class PeerAnnouncement {
     if (texts.isEmpty()) {
       return Optional.empty();
     }
-    String instance = name + "." + SERVICE;
-    String host = name + ".local";
-    List<DnsRecord> additional = new ArrayList<>();
-    additional.add(new DnsRecord.Texts(instance, texts));
-    // The specification needs no more, but go-libp2p ignores peers without a host and IP address.
-    additional.add(new DnsRecord.Service(instance, host, port(shared.get(0))));
-    additional.add(new DnsRecord.Address(host, shared.get(0).parts().get(0).value()));
-    return Optional.of(new DnsMessage(true, List.of(), List.of(pointer(name)), additional));
-  }
-
-  /** Returns the record that names a peer as an instance of the service. */
-  static DnsRecord pointer(String name) {
-    return new DnsRecord.Pointer(SERVICE, name + "." + SERVICE);
+    Multiaddr first = shared.getFirst();
+    return Optional.of(
+        DnsMessage.response(name, texts, first.parts().getFirst().value(), port(first)));
   }
 
   private static boolean isUseful(Multiaddr address, AddressReach widest) {
@@ -87,12 +74,9 @@ final class PeerAnnouncement {
   /** Returns the announced peers, with the addresses that a sender at this reach can know. */
   static List<PeerAddresses> peers(DnsMessage message, AddressReach sender) {
     Map<PeerId, List<Multiaddr>> found = new LinkedHashMap<>();
-    Stream.concat(message.answers().stream(), message.additional().stream())
-        .filter(entry -> entry.name().endsWith("." + SERVICE))
-        .filter(DnsRecord.Texts.class::isInstance)
-        .flatMap(entry -> ((DnsRecord.Texts) entry).texts().stream())
+    message.texts().stream()
         .limit(ADDRESSES_MAX)
-        .flatMap(text -> peer(text.toUtf8()).stream())
+        .flatMap(text -> peer(text).stream())
         .forEach(peer ->
             found.computeIfAbsent(peer.id(), any -> new ArrayList<>()).addAll(peer.addresses()));
     return found.entrySet().stream()

@@ -11,6 +11,7 @@ import io.defradb.libp2p.transport.MulticastGroup;
 import io.defradb.multiformats.Bytes;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -33,8 +34,8 @@ class AnnouncementRateTest {
     private final List<DnsMessage> announcements = new ArrayList<>();
     private Receiver receiver = (sender, datagram) -> {};
 
-    void query(DnsMessage query) {
-      receiver.received(AddressReach.PRIVATE, DnsWriter.encode(query));
+    void query(Bytes query) {
+      receiver.received(AddressReach.PRIVATE, query);
     }
 
     @Override
@@ -44,7 +45,7 @@ class AnnouncementRateTest {
 
     @Override
     public void send(Bytes datagram) {
-      DnsMessage message = DnsReader.decode(datagram);
+      DnsMessage message = DnsMessage.decode(datagram).orElseThrow();
       if (message.isResponse()) {
         announcements.add(message);
       }
@@ -57,7 +58,7 @@ class AnnouncementRateTest {
   @Test
   void givenManyQueries_whenReceived_thenTheHostAnnouncesItselfAtMostOnceASecond() {
     for (int i = 0; i < 100; i++) {
-      group.query(DnsMessage.query(PeerAnnouncement.SERVICE));
+      group.query(DnsMessage.query());
       hosts.network().schedule().runFor(Duration.ofMillis(50));
     }
     assertThat(group.announcements).hasSizeBetween(4, 6);
@@ -65,11 +66,18 @@ class AnnouncementRateTest {
 
   @Test
   void givenAQueryOfAPeerThatKnowsTheHost_whenReceived_thenTheHostIsSilent() {
-    group.query(DnsMessage.query(PeerAnnouncement.SERVICE));
+    group.query(DnsMessage.query());
     hosts.network().schedule().runFor(Duration.ofSeconds(2));
     assertThat(group.announcements).hasSize(1);
-    List<DnsRecord> known = group.announcements.get(0).answers();
-    group.query(new DnsMessage(false, List.of(PeerAnnouncement.SERVICE), known, List.of()));
+    String name = group.announcements.getFirst().instances().getFirst();
+    // The header, the question, and a known answer whose names refer to the question.
+    group.query(
+        Bytes.hex(
+            "000000000001000100000000"
+                + "045f703270045f756470056c6f63616c00000c0001"
+                + "c00c000c000100000078002b28"
+                + HexFormat.of().formatHex(Bytes.utf8(name).unsafeArray())
+                + "c00c"));
     hosts.network().schedule().runFor(Duration.ofSeconds(2));
     assertThat(group.announcements).hasSize(1);
   }

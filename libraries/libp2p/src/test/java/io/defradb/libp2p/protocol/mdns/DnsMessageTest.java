@@ -1,10 +1,8 @@
 package io.defradb.libp2p.protocol.mdns;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
-import io.defradb.error.DefraException;
-import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
 import io.defradb.testing.Seeds;
 import java.util.List;
@@ -13,21 +11,33 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 
 class DnsMessageTest {
-  private static final DnsMessage RESPONSE =
-      new DnsMessage(
-          true,
-          List.of(),
-          List.of(new DnsRecord.Pointer("_p2p._udp.local", "abc._p2p._udp.local")),
-          List.of(
-              new DnsRecord.Texts("abc._p2p._udp.local", List.of(Bytes.utf8("a=1"), Bytes.EMPTY)),
-              new DnsRecord.Service("abc._p2p._udp.local", "abc.local", 9171),
-              new DnsRecord.Address("abc.local", Bytes.hex("0a000001"))));
+  private static final String SERVICE = "045f703270045f756470056c6f63616c00";
+  private static final Bytes RESPONSE =
+      DnsMessage.response(
+          "abc", List.of(Bytes.utf8("a=1"), Bytes.EMPTY), Bytes.hex("0a000001"), 9171);
+
+  @Test
+  void givenAMessage_whenEncoded_thenItHasTheBytesOfRfc1035() {
+    assertThat(DnsMessage.query())
+        .isEqualTo(Bytes.hex("000000000001000000000000" + SERVICE + "000c0001"));
+    String instance = "03616263" + SERVICE;
+    String host = "03616263056c6f63616c00";
+    assertThat(RESPONSE)
+        .isEqualTo(
+            Bytes.hex(
+                "000084000000000100000003"
+                    + (SERVICE + "000c0001000000780015" + instance)
+                    + (instance + "00108001000000780005" + "03613d3100")
+                    + (instance + "00218001000000780011" + "0000000023d3" + host)
+                    + (host + "00018001000000780004" + "0a000001")));
+  }
 
   @Test
   void givenAMessage_whenEncoded_thenItIsReadAgain() {
-    assertThat(DnsReader.decode(DnsWriter.encode(RESPONSE))).isEqualTo(RESPONSE);
-    DnsMessage query = DnsMessage.query("_p2p._udp.local");
-    assertThat(DnsReader.decode(DnsWriter.encode(query))).isEqualTo(query);
+    assertThat(DnsMessage.decode(RESPONSE))
+        .contains(new DnsMessage(true, false, List.of("abc"), List.of("a=1", "")));
+    assertThat(DnsMessage.decode(DnsMessage.query()))
+        .contains(new DnsMessage(false, true, List.of(), List.of()));
   }
 
   /** The header, the question {@code _p2p._udp.local PTR IN}, and an answer that refers to it. */
@@ -41,38 +51,33 @@ class DnsMessageTest {
                 + "02"
                 + "6162"
                 + "c00c");
-    assertThat(DnsReader.decode(message).answers())
-        .containsExactly(new DnsRecord.Pointer("_p2p._udp.local", "ab._p2p._udp.local"));
+    assertThat(DnsMessage.decode(message).orElseThrow().instances()).containsExactly("ab");
   }
 
   @Test
   void givenANameThatPointsToItself_whenRead_thenItIsMalformed() {
     Bytes message = Bytes.hex("000084000001000000000000" + "c00c000c0001");
-    assertThatThrownBy(() -> DnsReader.decode(message)).hasMessageContaining("malformed");
+    assertThat(DnsMessage.decode(message)).isEmpty();
   }
 
   @Test
   void givenAnExpiredRecord_whenRead_thenItIsSkipped() {
     Bytes message =
-        Bytes.hex("000084000000000100000000" + "016100" + "000c0001" + "00000000" + "0000");
-    assertThat(DnsReader.decode(message).answers()).isEmpty();
+        Bytes.hex("000084000000000100000000" + SERVICE + "000c0001" + "00000000" + "00040161c00c");
+    assertThat(DnsMessage.decode(message).orElseThrow().instances()).isEmpty();
   }
 
   @ParameterizedTest
   @Seeds(count = 4)
   void givenAnyBytes_whenRead_thenTheyAreAMessageOrMalformed(long seed) {
     var random = new Random(seed);
-    Bytes valid = DnsWriter.encode(RESPONSE);
     for (int i = 0; i < 20_000; i++) {
-      byte[] bytes = valid.toArray();
+      byte[] bytes = RESPONSE.toArray();
       for (int turns = random.nextInt(6); turns >= 0; turns--) {
         bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
       }
-      try {
-        DnsReader.decode(Bytes.wrap(bytes).slice(0, random.nextInt(bytes.length) + 1));
-      } catch (DefraException fault) {
-        assertThat(fault.code()).isEqualTo(ErrorCode.PEER_FAULT);
-      }
+      Bytes datagram = Bytes.wrap(bytes).slice(0, random.nextInt(bytes.length) + 1);
+      assertThatNoException().isThrownBy(() -> DnsMessage.decode(datagram));
     }
   }
 }

@@ -118,7 +118,7 @@ class MdnsDiscoveryTest {
         var first = MdnsDiscovery.start(one, group(), new Random(1))) {
       other.send(Bytes.hex("00ff"));
       var peer = new PeerAddresses(two.id(), two.addresses());
-      other.send(DnsWriter.encode(PeerAnnouncement.of("two", peer).orElseThrow()));
+      other.send(PeerAnnouncement.of("two", peer).orElseThrow());
       await().atMost(PATIENCE).until(() -> isConnected(one, two));
     }
   }

@@ -20,6 +20,7 @@ class PeerAnnouncementTest {
 
   private static List<PeerAddresses> received(PeerAddresses peer, AddressReach sender) {
     return PeerAnnouncement.of("name", peer).stream()
+        .map(datagram -> DnsMessage.decode(datagram).orElseThrow())
         .flatMap(message -> PeerAnnouncement.peers(message, sender).stream())
         .toList();
   }
