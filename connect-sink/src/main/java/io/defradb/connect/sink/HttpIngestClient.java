@@ -28,19 +28,15 @@ import org.slf4j.LoggerFactory;
  * stored Kafka offsets and collection schemas.
  */
 final class HttpIngestClient implements IngestClient {
-  private static final Logger LOG = LoggerFactory.getLogger(HttpIngestClient.class);
   private static final int CHANGES = 10_000;
   private static final int CHANGE_PAGES_MAX = 100;
 
   private final NodeClient client;
-  private final BatchJson complete;
-  private final BatchJson basic;
-  private final AtomicBoolean isOlderNodeLogged = new AtomicBoolean();
+  private final BatchJson batches;
 
   HttpIngestClient(SinkSettings settings, NodeClient client) {
     this.client = client;
-    this.complete = new BatchJson(settings, true);
-    this.basic = new BatchJson(settings, false);
+    this.batches = new BatchJson(settings, true);
   }
 
   static HttpIngestClient open(SinkSettings settings) {
@@ -57,7 +53,7 @@ final class HttpIngestClient implements IngestClient {
    */
   Answer send(Batch batch, @Nullable JsonNode feed) throws InterruptedException {
     try {
-      JsonNode answer = ingest(batch, feed);
+      JsonNode answer = client.ingest(batches.write(batch, feed));
       List<OperationResult> results = new ArrayList<>();
       for (JsonNode result : answer.path("results")) {
         results.add(
@@ -75,41 +71,9 @@ final class HttpIngestClient implements IngestClient {
         throw new NodeChangedException(refusal.getMessage());
       }
       int operation = refusal.answer().path("operation").asInt(BatchRejectedException.UNNAMED);
-      if (isUnknownField(refusal)) { // no record is at fault
-        throw new BatchRejectedException(
-            ErrorCode.PROTOCOL_NOT_SPOKEN,
-            "the node is older than this sink, so upgrade it first: " + refusal.getMessage(),
-            BatchRejectedException.UNNAMED);
-      }
       ErrorCode code = code(refusal);
       throw new BatchRejectedException(code, refusal.getMessage() + " (" + code + ")", operation);
     }
-  }
-
-  /**
-   * Sends a batch, and sends it again without the newest fields if the node does not know them.
-   * Each batch tries them first, so they take effect as soon as the node is upgraded.
-   */
-  private JsonNode ingest(Batch batch, @Nullable JsonNode feed) throws InterruptedException {
-    byte[] body = complete.write(batch, feed);
-    try {
-      return client.ingest(body);
-    } catch (NodeRefusal refusal) {
-      byte[] basicBody = isUnknownField(refusal) ? basic.write(batch, feed) : body;
-      if (Arrays.equals(basicBody, body)) {
-        throw refusal;
-      }
-      if (!isOlderNodeLogged.getAndSet(true)) {
-        LOG.warn(
-            "The node is older than this sink. Until it is upgraded, it matches decimal keys by"
-                + " their spelling, and version.field does not guard deletes and partial updates");
-      }
-      return client.ingest(basicBody);
-    }
-  }
-
-  private static boolean isUnknownField(NodeRefusal refusal) {
-    return refusal.text().startsWith("unknown member");
   }
 
   /**

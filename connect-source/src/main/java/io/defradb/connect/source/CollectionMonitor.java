@@ -59,11 +59,6 @@ final class CollectionMonitor {
     feed = planned;
     catchingUp.clear();
     dueAt = System.nanoTime();
-    if (planned.collections().isEmpty()) {
-      LOG.warn(
-          "The node at {} does not report grants, revocations, truncations, drops, version switches, or documents that leave a filter. Upgrade it, or copies of its collections can stay out of date",
-          settings.node().url());
-    }
     if (settings.format() == OutputFormat.COMMIT) {
       planned.collections().forEach(CollectionMonitor::warnOfProtectedCommits);
     }
@@ -105,9 +100,6 @@ final class CollectionMonitor {
    */
   boolean check(NodeClient client) throws InterruptedException {
     dueAt = System.nanoTime() + INTERVAL.toNanos();
-    if (feed.collections().isEmpty()) {
-      return false;
-    }
     try {
       ResumePlan.Feed current = infos.read(client);
       Collection<SourceOffset.Streaming> positions = streams.positions().values();

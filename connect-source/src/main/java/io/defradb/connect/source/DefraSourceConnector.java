@@ -209,7 +209,7 @@ public final class DefraSourceConnector extends SourceConnector {
         try {
           JsonNode found = client.collection(collection);
           schemas.add(found.path("schema"));
-          if (Views.isView(found)) { // Releases have accepted its name.
+          if (Views.isView(found)) {
             LOG.warn(Views.explain(collection));
           }
         } catch (DefraException e) {

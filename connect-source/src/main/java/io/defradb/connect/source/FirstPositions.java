@@ -108,7 +108,7 @@ final class FirstPositions {
       store(reached);
     } else if (settings.heartbeat().isZero()) {
       LOG.warn(
-          "{} has no offset, and the node does not keep its position, so changes during a stop can be missed. Give the connector the permission feed-consume, upgrade the node, or set heartbeat.interval.ms: {}",
+          "{} has no offset, and the node does not keep its position, so changes during a stop can be missed. Give the connector the permission feed-consume, or set heartbeat.interval.ms: {}",
           reached.keySet(),
           refusal.getMessage());
     }

@@ -34,9 +34,9 @@ import org.slf4j.LoggerFactory;
 final class ResumePlanner {
   private static final Logger LOG = LoggerFactory.getLogger(ResumePlanner.class);
 
-  /** The phrases with which nodes of all releases report that entries have expired. */
+  /** The phrases with which a node reports that entries have expired. */
   private static final List<String> EXPIRY_PHRASES =
-      List.of("have expired", "retention has removed", "no longer kept");
+      List.of("have expired", "retention has removed");
 
   private final SourceSettings settings;
   private final List<SourcePartition> sourcePartitions;
@@ -259,7 +259,6 @@ final class ResumePlanner {
   /** Only the offsets show whether the connector's {@link View} has changed. */
   private void warnOfUnknownView(Collection<SourceOffset> resumed) {
     if (settings.format() != OutputFormat.COMMIT
-        && !feed.collections().isEmpty()
         && resumed.stream().anyMatch(offset -> offset.lineage().view().equals(View.UNKNOWN))) {
       LOG.warn(
           "The offsets of {} are from an earlier release or were altered, so they do not show its former filter and identity. If you have changed those since a collection's last event, reset the offsets, or copies stay out of date. Also reset them if you have moved them back behind a repeated snapshot in a compacted topic, or copies can lose rows",

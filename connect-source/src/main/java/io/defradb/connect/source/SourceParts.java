@@ -139,7 +139,6 @@ final class SourceParts implements AutoCloseable {
                 metrics,
                 signal,
                 from,
-                !planner.feed().collections().isEmpty(),
                 transactions::endTransaction);
     this.streams =
         new FeedStreams(

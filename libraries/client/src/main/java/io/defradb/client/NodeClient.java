@@ -323,14 +323,6 @@ public sealed class NodeClient permits DefraClient {
     }
   }
 
-  /** Makes the node retain the images of the feed from {@code seq} on. */
-  public void holdChanges(String consumer, String feedId, long seq, long ttlSeconds)
-      throws InterruptedException {
-    ObjectNode body =
-        json.createObjectNode().put("feedId", feedId).put("seq", seq).put("ttlSeconds", ttlSeconds);
-    call("PUT", "/changes/consumers/" + encode(consumer), RequestValues.toJson(body));
-  }
-
   public void releaseChanges(String consumer) throws InterruptedException {
     call("DELETE", "/changes/consumers/" + encode(consumer), null);
   }

@@ -32,21 +32,7 @@ public record SnapshotQuery(
     collections = List.copyOf(collections);
   }
 
-  /** Creates a request without a view. */
-  public SnapshotQuery(
-      List<String> collections,
-      int shard,
-      int shards,
-      String afterCollectionId,
-      String afterDocId,
-      int limit,
-      long deletedAfter,
-      String filter) {
-    this(
-        collections, shard, shards, afterCollectionId, afterDocId, limit, deletedAfter, filter, "");
-  }
-
-  /** Creates a request without deleted documents. */
+  /** Creates a request without deleted documents and without a view. */
   public SnapshotQuery(
       List<String> collections,
       int shard,
@@ -55,7 +41,7 @@ public record SnapshotQuery(
       String afterDocId,
       int limit,
       String filter) {
-    this(collections, shard, shards, afterCollectionId, afterDocId, limit, Long.MAX_VALUE, filter);
+    this(collections, shard, shards, afterCollectionId, afterDocId, limit, Long.MAX_VALUE, filter, "");
   }
 
   String toQuery() {

@@ -87,7 +87,7 @@ public final class DocumentLookup {
     ObjectNode body = JsonNodeFactory.instance.objectNode().put("collection", collection);
     docIds.forEach(body.putArray("docIDs")::add);
     JsonNode response =
-        request("POST", "/changes/lookup", body.toString().getBytes(StandardCharsets.UTF_8));
+        client.call("POST", "/changes/lookup", body.toString().getBytes(StandardCharsets.UTF_8));
     List<Found> found = new ArrayList<>();
     for (JsonNode document : response.path("documents")) {
       List<String> heads = new ArrayList<>();
@@ -110,7 +110,7 @@ public final class DocumentLookup {
     String path = "/changes/evicted?collection=" + NodeClient.encode(collection) + "&from=";
     String next = "";
     do {
-      JsonNode page = request("GET", path + NodeClient.encode(next), null);
+      JsonNode page = client.call("GET", path + NodeClient.encode(next), null);
       for (JsonNode docId : page.path("docIDs")) {
         if (filter.hasDocument(docId.asText())) {
           docIds.accept(docId.asText());
@@ -130,19 +130,6 @@ public final class DocumentLookup {
         .path("seqs")
         .forEach(seq -> seqs.add(seq.asLong()));
     return seqs;
-  }
-
-  private JsonNode request(String method, String path, byte @Nullable [] body)
-      throws InterruptedException {
-    try {
-      return client.call(method, path, body);
-    } catch (NodeRefusal e) {
-      if (e.status() != 404) {
-        throw e;
-      }
-      throw new DefraException(
-          ErrorCode.INVALID_REQUEST, "the node cannot look up documents: upgrade it", e);
-    }
   }
 
   /** Reads a document that {@link #find} has reported as present. */

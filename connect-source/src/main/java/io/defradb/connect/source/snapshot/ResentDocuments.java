@@ -259,7 +259,7 @@ public final class ResentDocuments {
             null,
             null,
             List.of(),
-            isErased);
+            isErased, null, false);
     return new Event(delete, found.feedId(), found.asOf());
   }
 }

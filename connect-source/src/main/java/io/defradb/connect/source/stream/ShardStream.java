@@ -58,7 +58,6 @@ public final class ShardStream implements AutoCloseable {
   /**
    * @param pageArrivalSignal notified when data is available
    * @param from where each partition resumes; all belong to one feed and one shard
-   * @param hasTransitions whether the node shows where documents enter and leave the task's view
    * @param onTransactionEnd receives the last record of each transaction of the node
    */
   public ShardStream(
@@ -70,7 +69,6 @@ public final class ShardStream implements AutoCloseable {
       SourceMetrics metrics,
       PageArrivalSignal pageArrivalSignal,
       Map<SourcePartition, SourceOffset.Streaming> from,
-      boolean hasTransitions,
       Consumer<SourceRecord> onTransactionEnd) {
     this.settings = settings;
     this.losses = rows.losses();
@@ -96,7 +94,7 @@ public final class ShardStream implements AutoCloseable {
             rows,
             settings.limits(),
             pageArrivalSignal,
-            FeedQueries.of(settings, from, hasTransitions && !areCommits),
+            FeedQueries.of(settings, from, !areCommits),
             metrics);
   }
 

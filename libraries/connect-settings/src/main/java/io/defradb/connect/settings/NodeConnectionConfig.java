@@ -64,16 +64,6 @@ public record NodeConnectionConfig(
     this(urls, requestTimeout, identity, tokenLifetime, trusted, NodeLogin.NONE);
   }
 
-  /** Creates the connection to a single node. */
-  public NodeConnectionConfig(
-      URI url,
-      Duration requestTimeout,
-      Optional<Identity> identity,
-      Duration tokenLifetime,
-      Optional<Path> trusted) {
-    this(List.of(url), requestTimeout, identity, tokenLifetime, trusted);
-  }
-
   /** Parses addresses that commas separate. A comma in a path is written {@code %2C}. */
   static List<URI> urls(String text) {
     return Stream.of(text.split(",", -1)).map(String::strip).map(URI::create).toList();
