@@ -19,9 +19,6 @@ jobs:
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v5
-        with:
-          # This part builds the released nodes from the history.
-          fetch-depth: ${{ inputs.part == 'releases' && '0' || '1' }}
       - uses: ./.github/actions/build-tools
       - uses: actions/setup-python@v6
         with:

@@ -17,10 +17,13 @@ export function launch() {
   return chromium.launch({ executablePath: onPath("chromium"), args });
 }
 
-export function onPath(program: string): string {
+/** Returns the file of the first of these programs that is installed. */
+export function onPath(...programs: string[]): string {
   const folders = [...(process.env.PATH ?? "").split(delimiter), "/usr/sbin"];
-  const found = folders.map((folder) => join(folder, program)).find((file) => existsSync(file));
-  assert.ok(found, `${program} is not on the PATH`);
+  const found = programs
+    .flatMap((program) => folders.map((folder) => join(folder, program)))
+    .find((file) => existsSync(file));
+  assert.ok(found, `${programs.join(" or ")} is not on the PATH`);
   return found;
 }
 

@@ -71,10 +71,10 @@ async function deploy(): Promise<void> {
 }
 
 async function newBrowser(t: TestContext, program: string) {
-  const isFirefox = program.startsWith("firefox");
+  const isFirefox = program === "firefox";
   const browser = await launch({
     browser: isFirefox ? "firefox" : "chrome",
-    executablePath: onPath(program),
+    executablePath: isFirefox ? onPath("firefox-esr", "firefox") : onPath(program),
     acceptInsecureCerts: true,
     timeout: 90_000,
     args: isFirefox ? [] : ["--no-sandbox", "--ignore-certificate-errors"],
@@ -123,7 +123,7 @@ export default function productionTests(): void {
       rmSync(folder, { recursive: true, force: true });
     });
 
-    for (const program of ["chromium", "firefox-esr"]) {
+    for (const program of ["chromium", "firefox"]) {
       for (const mode of ["client", "peer"]) {
         it(`runs the example as a ${mode} in ${program}`, async (t) => {
           await node.query("mutation { delete_Task { id } }");
