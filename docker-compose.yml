@@ -108,8 +108,9 @@ services:
       - invitations:/invitations:ro
 
   kafka:
-    image: apache/kafka:4.3.1
+    image: apache/kafka:4.4.0
     environment:
+      KAFKA_OPTS: --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow
       KAFKA_LOG_DIRS: /var/lib/kafka/data
       KAFKA_NODE_ID: "1"
       KAFKA_PROCESS_ROLES: broker,controller

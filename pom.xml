@@ -68,8 +68,10 @@
     <tests.quiet>true</tests.quiet>
     <!-- A second JVM loads all classes again, which pays off only in modules with many tests. -->
     <forkCount>1</forkCount>
-    <!-- Test JVMs are short-lived and share two cores: optimized code would not pay off. -->
-    <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages --enable-native-access=ALL-UNNAMED</argLine>
+    <!-- RocksDB, Netty, Kafka and Hadoop use native code or Unsafe, of which the JDK would warn. -->
+    <tests.permissions>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</tests.permissions>
+    <!-- Test JVMs are short-lived and share two cores: optimized code would not pay off. Only Linux knows the option for huge pages. -->
+    <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages ${tests.permissions}</argLine>
     <!-- The name of a library on the module path. Gradle puts a jar without a name on the class path. -->
     <module.name></module.name>
     <!-- Only the profile release makes Javadoc jars and SBOMs. -->
@@ -77,10 +79,10 @@
     <maven.javadoc.skip>true</maven.javadoc.skip>
 
     <!-- Run time -->
-    <acme4j.version>4.0.0</acme4j.version>
+    <acme4j.version>5.1.0</acme4j.version>
     <asm.version>9.11.1</asm.version>
     <aws-lightweight-client.version>0.1.24</aws-lightweight-client.version>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <commons-io.version>2.22.0</commons-io.version>
@@ -99,14 +101,14 @@
     <jackson-3.version>3.3.1</jackson-3.version>
     <jspecify.version>1.0.1</jspecify.version>
     <kafka-rocksdb.version>10.1.3</kafka-rocksdb.version>
-    <kafka.version>4.3.1</kafka.version>
+    <kafka.version>4.4.0</kafka.version>
     <logback.version>1.6.10</logback.version>
     <lz4.version>1.17.1</lz4.version>
     <micrometer.version>1.18.1</micrometer.version>
     <mock-oauth2-server.version>6.0.2</mock-oauth2-server.version>
     <moquette.version>0.17</moquette.version>
     <netty.version>4.2.22.Final</netty.version>
-    <nimbus-jose.version>10.11.2</nimbus-jose.version>
+    <nimbus-jose.version>11.0</nimbus-jose.version>
     <paho.version>1.2.5</paho.version>
     <papaparse.version>5.5.3</papaparse.version>
     <parquet.version>1.17.1</parquet.version>
@@ -128,7 +130,9 @@
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.1</awaitility.version>
     <axe.version>4.14.1</axe.version>
-    <debezium.version>3.5.0.Final</debezium.version>
+    <debezium.version>3.7.1.Final</debezium.version>
+    <debezium-jdbc.version>3.6.0.Final</debezium-jdbc.version>
+    <debezium-scripting.version>3.5.0.Final</debezium-scripting.version>
     <groovy.version>4.0.27</groovy.version>
     <h2.version>2.6.260</h2.version>
     <hibernate.version>7.1.0.Final</hibernate.version>
@@ -1224,7 +1228,7 @@
         <tests.tags></tests.tags>
         <seeds.first-only>false</seeds.first-only>
         <tests.quiet>false</tests.quiet>
-        <argLine></argLine>
+        <argLine>${tests.permissions}</argLine>
       </properties>
     </profile>
     <profile>
@@ -1255,7 +1259,7 @@
       <id>fuzz</id>
       <properties>
         <surefire.timeout>0</surefire.timeout>
-        <argLine></argLine>
+        <argLine>${tests.permissions}</argLine>
         <test>LongFuzz</test>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>

@@ -11,5 +11,5 @@ FROM base
 RUN useradd --create-home lake && mkdir /lake && chown lake:lake /lake
 COPY --from=files /files/ /opt/
 USER lake
-ENTRYPOINT ["java", "-Xmx256m", "--enable-native-access=ALL-UNNAMED", "-cp", "/opt/lake/lake-example.jar:/opt/lake/lib/*", "io.defradb.lake.LakeCommand"]
+ENTRYPOINT ["java", "-Xmx256m", "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow", "-cp", "/opt/lake/lake-example.jar:/opt/lake/lib/*", "io.defradb.lake.LakeCommand"]
 CMD ["write", "--brokers", "kafka:9093", "--dir", "/lake"]

@@ -22,6 +22,8 @@ spec:
         - name: DEFRADB_CONNECT_KEY
           valueFrom:
             secretKeyRef: {name: defradb-hub, key: admin-key}
+        - name: KAFKA_OPTS
+          value: --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow
     pod:
       tmpDirSizeLimit: 2Gi # the Iceberg connector writes each upload there first
   build:

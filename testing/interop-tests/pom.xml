@@ -114,7 +114,7 @@
     <dependency>
       <groupId>io.debezium</groupId>
       <artifactId>debezium-connector-jdbc</artifactId>
-      <version>${debezium.version}</version>
+      <version>${debezium-jdbc.version}</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -321,7 +321,7 @@
                 <artifactItem>
                   <groupId>io.debezium</groupId>
                   <artifactId>debezium-scripting</artifactId>
-                  <version>${debezium.version}</version>
+                  <version>${debezium-scripting.version}</version>
                   <destFileName>debezium-scripting.jar</destFileName>
                 </artifactItem>
               </artifactItems>

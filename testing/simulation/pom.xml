@@ -14,7 +14,7 @@
 
   <properties>
     <!-- Simulations need optimized code. With less inlining, compiling it takes less time. -->
-    <argLine>-XX:+UseSerialGC -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=9</argLine>
+    <argLine>-XX:+UseSerialGC -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=9 ${tests.permissions}</argLine>
     <maven.install.skip>true</maven.install.skip>
     <forkCount>2</forkCount>
   </properties>

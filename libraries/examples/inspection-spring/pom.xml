@@ -14,6 +14,8 @@
 
   <properties>
     <defradb.version>0.5.0-SNAPSHOT</defradb.version>
+    <java.version>25</java.version>
+    <argLine>--enable-native-access=ALL-UNNAMED</argLine>
   </properties>
 
   <repositories>
@@ -38,6 +40,16 @@
         <!-- DEFRADB_SYNC_PEERS=ADDRESS java -jar target/inspection-spring-1.jar -->
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-maven-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <archive>
+            <manifestEntries>
+              <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
+            </manifestEntries>
+          </archive>
+        </configuration>
       </plugin>
     </plugins>
   </build>

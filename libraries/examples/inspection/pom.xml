@@ -7,8 +7,7 @@
 
   <properties>
     <defradb.version>0.5.0-SNAPSHOT</defradb.version>
-    <maven.compiler.source>17</maven.compiler.source>
-    <maven.compiler.target>17</maven.compiler.target>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 
@@ -31,7 +30,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- java -cp 'target/classes:target/dependency/*' Inspections FOLDER ADDRESS -->
+        <!-- Copies the libraries to target/dependency, for the class path of Inspections. -->
         <artifactId>maven-dependency-plugin</artifactId>
         <version>3.11.0</version>
         <executions>

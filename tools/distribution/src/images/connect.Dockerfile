@@ -1,5 +1,5 @@
 # A worker of Kafka Connect with both connectors, and its metrics for Prometheus. Build: make images
-FROM docker.io/apache/kafka:4.3.1 AS base
+FROM docker.io/apache/kafka:4.4.0 AS base
 
 # The container's user can read the files, whatever the umask of the clone.
 FROM base AS files

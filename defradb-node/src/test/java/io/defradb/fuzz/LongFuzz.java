@@ -2,11 +2,11 @@ package io.defradb.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.defradb.testing.JavaCommand;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -37,8 +37,7 @@ class LongFuzz {
     seed(name, corpus, words);
     Path log = corpus.resolveSibling(name + ".log");
     var command =
-        List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        JavaCommand.of(
             "-Xmx1g",
             "-cp",
             System.getProperty("java.class.path"),

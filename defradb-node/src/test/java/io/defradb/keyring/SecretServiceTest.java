@@ -9,6 +9,7 @@ import io.defradb.cli.Main;
 import io.defradb.engine.DaemonThreads;
 import io.defradb.identity.Keyring;
 import io.defradb.testing.FreePorts;
+import io.defradb.testing.JavaCommand;
 import io.defradb.testing.PrivateSecretService;
 import io.defradb.testing.Programs;
 import java.net.StandardProtocolFamily;
@@ -35,12 +36,7 @@ class SecretServiceTest {
   private static final byte[] KEY = {1, 2, (byte) 255, 4};
   private static final String ENCODED = "AQL/BA==";
   private static final List<String> JAVA_NODE =
-      List.of(
-          Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-          "-XX:TieredStopAtLevel=1",
-          "-cp",
-          System.getProperty("java.class.path"),
-          Main.class.getName());
+      JavaCommand.running(Main.class, "-XX:TieredStopAtLevel=1");
 
   @TempDir Path folder;
   @AutoClose private PrivateSecretService service;

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.defradb.cli.Main;
 import io.defradb.client.TrustedCertificates;
 import io.defradb.testing.FreePorts;
+import io.defradb.testing.JavaCommand;
 import io.defradb.testing.Pebble;
 import io.defradb.testing.Programs;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
@@ -23,7 +24,6 @@ import java.security.cert.PKIXParameters;
 import java.security.cert.TrustAnchor;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -76,14 +76,7 @@ class AcmeNodeTest {
   }
 
   private List<String> command(Pebble pebble) {
-    var command =
-        new ArrayList<>(
-            List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Main.class.getName()));
+    var command = JavaCommand.running(Main.class, "-XX:TieredStopAtLevel=1");
     command.addAll(
         Programs.words("start --store memory --no-keyring --no-mdns --tls-domain db.test"));
     command.add("--url=127.0.0.1:" + httpPort);

@@ -10,11 +10,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.cli.InProcessCli;
 import io.defradb.node.DefraNode;
 import io.defradb.node.testing.BackedUpNode;
+import io.defradb.testing.JavaCommand;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
@@ -81,14 +81,12 @@ class BackupKillTest {
   private void kill(InProcessCli cli, String words, Callable<Boolean> hasBegun, int delayMillis)
       throws Exception {
     List<String> command =
-        new ArrayList<>(
-            List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-Djava.io.tmpdir=" + folder,
-                "-cp",
-                System.getProperty("java.class.path"),
-                "io.defradb.cli.Main"));
+        JavaCommand.of(
+            "-XX:TieredStopAtLevel=1",
+            "-Djava.io.tmpdir=" + folder,
+            "-cp",
+            System.getProperty("java.class.path"),
+            "io.defradb.cli.Main");
     command.addAll(List.of(words.split(" ")));
     var builder = new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true);
     builder.environment().putAll(cli.with("HOME", folder.toString()).variables());

@@ -10,6 +10,7 @@ import io.defradb.cli.Main;
 import io.defradb.file.FileTrees;
 import io.defradb.node.testing.TestNodes;
 import io.defradb.testing.FreePorts;
+import io.defradb.testing.JavaCommand;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.URI;
@@ -20,7 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -74,8 +74,7 @@ final class Machine implements AutoCloseable {
 
   /** Starts the process without waiting for it. */
   void launch(String... flags) throws IOException {
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    var words = new ArrayList<>(List.of(java, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+    List<String> words = JavaCommand.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
     words.addAll(List.of("-Xmx256m", "-cp", System.getProperty("java.class.path")));
     words.addAll(List.of(Main.class.getName(), "start", "--rootdir", root.toString()));
     words.addAll(List.of("--url", host, "--p2paddr", "/ip4/127.0.0.1/tcp/" + peerPort));

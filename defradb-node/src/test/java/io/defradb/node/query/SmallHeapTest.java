@@ -3,6 +3,7 @@ package io.defradb.node.query;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.defradb.testing.JavaCommand;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -43,9 +44,8 @@ class SmallHeapTest {
 
   @BeforeEach
   void start() throws IOException {
-    var command = new ArrayList<String>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-Xmx96m", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError"));
+    List<String> command =
+        JavaCommand.of("-Xmx96m", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError");
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), "io.defradb.cli.Main"));
     command.addAll(List.of("start", "--rootdir", folder.toString(), "--url", "127.0.0.1:0"));
     command.addAll(List.of("--no-p2p", "--no-keyring", "--no-signing", "--no-log-color"));

@@ -12,11 +12,11 @@ import io.defradb.node.DefraNode;
 import io.defradb.node.NodeConfig;
 import io.defradb.node.testing.Person;
 import io.defradb.node.testing.TestNodes;
+import io.defradb.testing.JavaCommand;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
@@ -441,9 +441,8 @@ class MigrationTest {
     }
     ann.graphql(old, "mutation{create_Note(input:" + notes + "){_docID}}");
     Path policy = Files.writeString(root.resolve("policy.json"), POLICY);
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), "io.defradb.cli.Main"));
+    List<String> command =
+        JavaCommand.of("-cp", System.getProperty("java.class.path"), "io.defradb.cli.Main");
     command.addAll(List.of("migrate", "--rootdir", root.resolve("cli").toString()));
     command.addAll(List.of("--from", address(old), "--url", address(here)));
     command.addAll(List.of("--policy", policy.toString(), "--identity", ann.key()));

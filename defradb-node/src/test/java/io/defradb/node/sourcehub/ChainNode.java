@@ -17,6 +17,7 @@ import io.defradb.node.testing.Person;
 import io.defradb.node.testing.TestNodes;
 import io.defradb.sourcehub.chain.TestChain;
 import io.defradb.testing.FreePorts;
+import io.defradb.testing.JavaCommand;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -133,12 +134,7 @@ final class ChainNode implements AutoCloseable {
         new ArrayList<>(
             isReference
                 ? List.of(System.getProperty("reference"))
-                : List.of(
-                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                    "-XX:TieredStopAtLevel=1",
-                    "-cp",
-                    System.getProperty("java.class.path"),
-                    Main.class.getName()));
+                : JavaCommand.running(Main.class, "-XX:TieredStopAtLevel=1"));
     command.addAll(List.of("start", "--rootdir", root.toString(), "--url", host()));
     command.addAll(List.of("--document-acp-type", "source-hub"));
     command.addAll(

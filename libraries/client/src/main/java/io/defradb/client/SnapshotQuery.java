@@ -41,7 +41,16 @@ public record SnapshotQuery(
       String afterDocId,
       int limit,
       String filter) {
-    this(collections, shard, shards, afterCollectionId, afterDocId, limit, Long.MAX_VALUE, filter, "");
+    this(
+        collections,
+        shard,
+        shards,
+        afterCollectionId,
+        afterDocId,
+        limit,
+        Long.MAX_VALUE,
+        filter,
+        "");
   }
 
   String toQuery() {

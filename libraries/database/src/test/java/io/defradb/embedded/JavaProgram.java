@@ -1,5 +1,6 @@
 package io.defradb.embedded;
 
+import io.defradb.testing.JavaCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,8 +16,7 @@ final class JavaProgram {
    * @param folder its working folder, which can also have classes
    */
   static Process start(Path folder, String mainClass, String... arguments) throws IOException {
-    var command = new ArrayList<String>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    List<String> command = JavaCommand.of();
     command.add("-XX:TieredStopAtLevel=1");
     command.add("-cp");
     command.add(folder + System.getProperty("path.separator") + absoluteClassPath());

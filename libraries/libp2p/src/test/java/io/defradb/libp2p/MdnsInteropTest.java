@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.defradb.libp2p.testing.GoPeer;
 import io.defradb.libp2p.testing.JsPeer;
 import io.defradb.libp2p.testing.PeerProcess;
+import io.defradb.testing.JavaCommand;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -65,7 +65,7 @@ class MdnsInteropTest {
   }
 
   private static void search(String partner) throws IOException, InterruptedException {
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    String java = String.join(" ", JavaCommand.of());
     String main = Search.class.getName().replace("$", "\\$");
     Process search = inNamespace(String.join(" ", "exec", java, main, partner));
     String output = new String(search.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

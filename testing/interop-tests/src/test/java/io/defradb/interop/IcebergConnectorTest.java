@@ -117,7 +117,12 @@ class IcebergConnectorTest {
       Catalog restCatalog = IcebergSample.catalog(rest);
       jdbcCatalog.tableExists(CUSTOMERS);
       try (var worker =
-          WorkerProcess.standalone(place("worker"), cluster.address(), withSecretsInAFile(jdbc))) {
+          WorkerProcess.standalone(
+              place("worker"),
+              cluster.address(),
+              WorkerProcess.JAVA,
+              WorkerProcess.KAFKA,
+              List.of(withSecretsInAFile(jdbc)))) {
         int kills = Integer.getInteger("iceberg.kills", 1);
         for (int kill = 0; kill < kills; kill++) {
           changeUntilCommits(client, jdbcCatalog, worker);
@@ -362,21 +367,9 @@ class IcebergConnectorTest {
   }
 
   private static Map<String, String> restSink(SeaweedServer s3) throws IOException {
-    Map<String, String> settings = IcebergSample.settings(s3);
-    settings.keySet().removeIf(name -> name.startsWith("iceberg.catalog.jdbc."));
-    settings.put("tasks.max", "1");
+    Map<String, String> settings = IcebergSample.withRestCatalog(s3);
     settings.put("topics.regex", "json\\.Customer");
     settings.put("iceberg.tables", IN_REST.toString());
-    settings.put("iceberg.control.commit.interval-ms", "2000");
-    settings.put("iceberg.catalog.type", "rest");
-    settings.put("iceberg.catalog.uri", s3.catalogAddress());
-    settings.put("iceberg.catalog.warehouse", "s3://tables");
-    settings.put("iceberg.catalog.prefix", "tables");
-    settings.put("iceberg.catalog.rest.auth.type", "sigv4");
-    settings.put("iceberg.catalog.rest.signing-name", "s3");
-    settings.put("iceberg.catalog.rest.signing-region", "us-east-1");
-    settings.put("iceberg.catalog.rest.access-key-id", SeaweedServer.KEY);
-    settings.put("iceberg.catalog.rest.secret-access-key", SeaweedServer.SECRET);
     return settings;
   }
 

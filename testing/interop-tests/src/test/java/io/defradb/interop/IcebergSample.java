@@ -12,7 +12,7 @@ public final class IcebergSample {
   private IcebergSample() {}
 
   /** Returns the sample for an S3 server. The caller provides the catalog. */
-  static Map<String, String> settings(SeaweedServer s3) throws IOException {
+  private static Map<String, String> settings(SeaweedServer s3) throws IOException {
     Map<String, String> settings = new HashMap<>();
     new ObjectMapper()
         .readTree(WorkerProcess.HOME.resolve("config/connect/iceberg-sink.json").toFile())
@@ -33,6 +33,24 @@ public final class IcebergSample {
     settings.put("iceberg.catalog.uri", "jdbc:postgresql://127.0.0.1:" + postgres.port() + "/lake");
     settings.put("iceberg.catalog.jdbc.user", "postgres");
     settings.put("iceberg.catalog.jdbc.password", "unchecked");
+    return settings;
+  }
+
+  /** Returns the sample with the REST catalog of the S3 server. */
+  static Map<String, String> withRestCatalog(SeaweedServer s3) throws IOException {
+    Map<String, String> settings = settings(s3);
+    settings.keySet().removeIf(name -> name.startsWith("iceberg.catalog.jdbc."));
+    settings.put("tasks.max", "1");
+    settings.put("iceberg.control.commit.interval-ms", "2000");
+    settings.put("iceberg.catalog.type", "rest");
+    settings.put("iceberg.catalog.uri", s3.catalogAddress());
+    settings.put("iceberg.catalog.warehouse", "s3://tables");
+    settings.put("iceberg.catalog.prefix", "tables");
+    settings.put("iceberg.catalog.rest.auth.type", "sigv4");
+    settings.put("iceberg.catalog.rest.signing-name", "s3");
+    settings.put("iceberg.catalog.rest.signing-region", "us-east-1");
+    settings.put("iceberg.catalog.rest.access-key-id", SeaweedServer.KEY);
+    settings.put("iceberg.catalog.rest.secret-access-key", SeaweedServer.SECRET);
     return settings;
   }
 

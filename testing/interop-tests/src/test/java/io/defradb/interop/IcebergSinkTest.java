@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.client.ClientSettings;
 import io.defradb.client.DefraClient;
 import io.defradb.node.DefraNode;
+import io.defradb.testing.JavaCommand;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -176,21 +177,21 @@ class IcebergSinkTest {
     Path log = place("upsert.log");
     Process process =
         new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                target.resolve("iceberg-example.jar") + File.pathSeparator + libraries,
-                "io.defradb.iceberg.IcebergCommand",
-                "write",
-                "--once",
-                "--brokers",
-                testCluster.address(),
-                "--topic",
-                "defra.User",
-                "--warehouse",
-                place("warehouse").toString(),
-                "--table",
-                USERS.toString())
+                JavaCommand.of(
+                    "-XX:TieredStopAtLevel=1",
+                    "-cp",
+                    target.resolve("iceberg-example.jar") + File.pathSeparator + libraries,
+                    "io.defradb.iceberg.IcebergCommand",
+                    "write",
+                    "--once",
+                    "--brokers",
+                    testCluster.address(),
+                    "--topic",
+                    "defra.User",
+                    "--warehouse",
+                    place("warehouse").toString(),
+                    "--table",
+                    USERS.toString()))
             .redirectErrorStream(true)
             .redirectOutput(log.toFile())
             .start();

@@ -7,9 +7,9 @@ import io.defradb.client.DefraClient;
 import io.defradb.compare.Pipeline.Outcome;
 import io.defradb.compare.TestCopy.Kind;
 import io.defradb.junit.NodeExtension;
+import io.defradb.testing.JavaCommand;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.connect.data.Struct;
@@ -74,9 +74,7 @@ class LargeTableTest {
   }
 
   private static Outcome run(Pipeline pipeline, String... options) throws Exception {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of(HEAP, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+    List<String> command = JavaCommand.of(HEAP, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
     command.add("-Dlogback.configurationFile=compare-logback.xml");
     command.addAll(List.of("-cp", System.getProperty("java.class.path")));
     command.addAll(List.of(CompareCommand.class.getName(), "--json"));

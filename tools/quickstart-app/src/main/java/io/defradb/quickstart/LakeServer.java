@@ -2,6 +2,7 @@ package io.defradb.quickstart;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.defradb.quickstart.server.JavaLauncher;
 import io.defradb.quickstart.server.ManagedProcess;
 import io.defradb.quickstart.server.QuickstartException;
 import io.defradb.quickstart.server.ServerSettings;
@@ -110,9 +111,8 @@ public final class LakeServer implements AutoCloseable {
 
   private List<String> command(String... arguments) {
     Path target = settings.home().resolve("streams-examples/lake/target");
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp"));
+    List<String> command =
+        JavaLauncher.command("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp");
     command.add(target.resolve("lake-example.jar") + ":" + target.resolve("lib") + "/*");
     command.add("io.defradb.lake.LakeCommand");
     command.addAll(List.of(arguments));

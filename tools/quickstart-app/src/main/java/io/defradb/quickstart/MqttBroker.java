@@ -1,5 +1,6 @@
 package io.defradb.quickstart;
 
+import io.defradb.quickstart.server.JavaLauncher;
 import io.defradb.quickstart.server.ManagedProcess;
 import io.defradb.quickstart.server.ServerSettings;
 import io.defradb.quickstart.server.Servers;
@@ -48,8 +49,7 @@ final class MqttBroker implements AutoCloseable {
       return List.of(mosquitto.get().toString(), "-c", file.toString());
     }
     Path target = settings.home().resolve("tools/quickstart-app/target");
-    return List.of(
-        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+    return JavaLauncher.command(
         "-Xmx128m",
         "-XX:+UseSerialGC",
         "-XX:TieredStopAtLevel=1",

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.defradb.quickstart.server.QuickstartException;
+import io.defradb.testing.JavaCommand;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -40,11 +41,11 @@ class RunFolderTest {
 
   private static int takeInAnotherProcess(Path path) throws Exception {
     return new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-cp",
-            System.getProperty("java.class.path"),
-            Taker.class.getName(),
-            path.toString())
+            JavaCommand.of(
+                "-cp",
+                System.getProperty("java.class.path"),
+                Taker.class.getName(),
+                path.toString()))
         .redirectError(ProcessBuilder.Redirect.DISCARD)
         .start()
         .waitFor();

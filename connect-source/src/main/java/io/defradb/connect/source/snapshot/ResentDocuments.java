@@ -259,7 +259,9 @@ public final class ResentDocuments {
             null,
             null,
             List.of(),
-            isErased, null, false);
+            isErased,
+            null,
+            false);
     return new Event(delete, found.feedId(), found.asOf());
   }
 }

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.error.DefraException;
 import io.defradb.libp2p.Libp2p;
+import io.defradb.testing.JavaCommand;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -45,9 +45,7 @@ class QuicLibraryTest {
 
   private static List<String> run(String classPath, String option, String... addresses)
       throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>();
-    command.add(ProcessHandle.current().info().command().orElse("java"));
-    command.addAll(List.of("-XX:TieredStopAtLevel=1", option, "-cp", classPath));
+    List<String> command = JavaCommand.of("-XX:TieredStopAtLevel=1", option, "-cp", classPath);
     command.add(Peers.class.getName());
     command.addAll(List.of(addresses));
     Process process =

@@ -3,6 +3,7 @@ package io.defradb.libp2p.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.defradb.testing.JavaCommand;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -39,7 +40,7 @@ public final class PeerProcess implements AutoCloseable {
   static PeerProcess startJava(List<String> prefix, Class<?> main, String... options)
       throws IOException {
     List<String> command = new ArrayList<>(prefix);
-    command.add(ProcessHandle.current().info().command().orElse("java"));
+    command.addAll(JavaCommand.of());
     command.addAll(List.of("-Xmx200m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
     command.addAll(List.of(options));

@@ -14,6 +14,7 @@ import io.defradb.query.filter.ValueOrder;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.IndexDescription;
 import io.defradb.storage.KeyValueStore;
+import io.defradb.testing.JavaCommand;
 import io.defradb.testing.SeedRange;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
@@ -54,13 +55,13 @@ class DatabaseKillTest {
     for (int round = 0; round < ROUNDS; round++) {
       Process child =
           new ProcessBuilder(
-                  Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                  "-XX:TieredStopAtLevel=1",
-                  "-cp",
-                  System.getProperty("java.class.path"),
-                  KilledWriter.class.getName(),
-                  directory.toString(),
-                  Long.toString(SEED + round))
+                  JavaCommand.of(
+                      "-XX:TieredStopAtLevel=1",
+                      "-cp",
+                      System.getProperty("java.class.path"),
+                      KilledWriter.class.getName(),
+                      directory.toString(),
+                      Long.toString(SEED + round)))
               .redirectError(ProcessBuilder.Redirect.INHERIT)
               .start();
       readUntilKilled(child, 50 + random.nextInt(1500), acknowledged);

@@ -7,6 +7,7 @@ import io.defradb.storage.Cursor;
 import io.defradb.storage.KeyRange;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.Snapshot;
+import io.defradb.testing.JavaCommand;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.ByteBuffer;
@@ -37,13 +38,13 @@ class RocksDbKillTest {
     for (int kill = 0; kill < KILLS; kill++) {
       Process child =
           new ProcessBuilder(
-                  Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                  "-XX:TieredStopAtLevel=1",
-                  "-cp",
-                  System.getProperty("java.class.path"),
-                  StoreUnderKill.class.getName(),
-                  directory.toString(),
-                  Long.toString(first))
+                  JavaCommand.of(
+                      "-XX:TieredStopAtLevel=1",
+                      "-cp",
+                      System.getProperty("java.class.path"),
+                      StoreUnderKill.class.getName(),
+                      directory.toString(),
+                      Long.toString(first)))
               .redirectError(ProcessBuilder.Redirect.INHERIT)
               .start();
       readUntilKilled(child, 200 + random.nextInt(5000), acknowledged);

@@ -78,6 +78,8 @@ public final class StreamRate {
     return List.of(
         ProcessHandle.current().info().command().orElse("java"),
         "-Xmx256m",
+        "--enable-native-access=ALL-UNNAMED",
+        "--sun-misc-unsafe-memory-access=allow",
         "-cp",
         System.getProperty("java.class.path"),
         StreamRate.class.getName());

@@ -6,14 +6,19 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.classfile.ClassFile;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -105,6 +110,41 @@ class PluginFolderTest {
       assertThat(links).isPositive();
       assertThat(broken).isEmpty();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"connect-sink", "connect-source", "connect-iceberg"})
+  void givenAPlugin_whenItsJarsAreRead_thenJava17CanLoadEveryClass(String module)
+      throws IOException {
+    List<Path> jars;
+    try (Stream<Path> files = Files.walk(HOME.resolve(module + "/target/plugin"))) {
+      jars = files.filter(file -> file.toString().endsWith(".jar")).toList();
+    }
+    assertThat(jars)
+        .map(jar -> jar.getFileName().toString())
+        .anyMatch(name -> name.startsWith(module))
+        .noneMatch(name -> name.startsWith("defradb-objects"));
+    for (Path jar : jars) {
+      assertThat(classesAfterJava17(jar)).as("%s", jar.getFileName()).isEmpty();
+    }
+  }
+
+  /** Reads a multi-release jar as Java 17 does. */
+  private static List<String> classesAfterJava17(Path jar) throws IOException {
+    List<String> found = new ArrayList<>();
+    try (var file =
+        new JarFile(jar.toFile(), false, ZipFile.OPEN_READ, Runtime.Version.parse("17"))) {
+      for (JarEntry entry : file.versionedStream().toList()) {
+        if (entry.getName().endsWith(".class") && !entry.getName().startsWith("META-INF/")) {
+          try (InputStream in = file.getInputStream(entry)) {
+            if (ByteBuffer.wrap(in.readNBytes(8)).getShort(6) > ClassFile.JAVA_17_VERSION) {
+              found.add(entry.getName());
+            }
+          }
+        }
+      }
+    }
+    return found;
   }
 
   private static Path zip(String module) throws IOException {

@@ -3,6 +3,7 @@ package io.defradb.system.bridge;
 import io.defradb.quickstart.server.ConnectApi;
 import io.defradb.quickstart.server.ManagedProcess;
 import io.defradb.testing.FreePorts;
+import io.defradb.testing.JavaCommand;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,9 +66,8 @@ final class StandaloneWorker implements AutoCloseable {
     try (Writer writer = Files.newBufferedWriter(file)) {
       settings.store(writer, null);
     }
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-Xmx320m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+    List<String> command =
+        JavaCommand.of("-Xmx320m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
     command.add("-Dlogback.configurationFile=" + home.resolve("config/kafka/logback.xml"));
     command.addAll(List.of(options));
     command.addAll(List.of("-cp", home.resolve(classPath) + "/*"));

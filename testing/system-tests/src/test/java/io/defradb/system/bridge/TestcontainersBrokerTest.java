@@ -20,7 +20,7 @@ class TestcontainersBrokerTest {
     assumeTrue(
         DockerClientFactory.instance().isDockerAvailable(),
         "skipped: no Docker engine on this machine");
-    try (var broker = new KafkaContainer(DockerImageName.parse("apache/kafka:4.3.1"))) {
+    try (var broker = new KafkaContainer(DockerImageName.parse("apache/kafka:4.4.0"))) {
       broker.start();
       try (Admin admin = Admin.create(Map.of("bootstrap.servers", broker.getBootstrapServers()))) {
         assertThat(admin.describeCluster().nodes().get(60, TimeUnit.SECONDS)).hasSize(1);

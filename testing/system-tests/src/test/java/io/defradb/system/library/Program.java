@@ -3,6 +3,7 @@ package io.defradb.system.library;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.defradb.testing.JavaCommand;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -10,7 +11,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** A process of a test, whose output is collected in a file. */
 final class Program implements AutoCloseable {
@@ -28,9 +28,9 @@ final class Program implements AutoCloseable {
   }
 
   static Program java(Path directory, String... arguments) throws IOException {
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    return new Program(
-        directory, Stream.concat(Stream.of(java, QUICK_START), Stream.of(arguments)).toList());
+    List<String> command = JavaCommand.of(QUICK_START);
+    command.addAll(List.of(arguments));
+    return new Program(directory, command);
   }
 
   /** Ends the input, waits for the expected exit code, and returns the output. */

@@ -54,7 +54,7 @@ record ReleaseWorkspace(Path home) {
           "-Ddefradb.repo=" + release,
           "-Ddefradb.version=" + pinned("version"),
           "-Dmaven.repo.local=" + linkLocalRepository(),
-          "-DargLine=" + Program.QUICK_START,
+          "-DargLine=--enable-native-access=ALL-UNNAMED " + Program.QUICK_START,
           "-Dmdep.outputFile=classpath",
           "package",
           "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath");

@@ -98,7 +98,7 @@ class ImageScriptsTest {
             Map.entry("sasl.jaas.config", login),
             Map.entry("ssl.keystore.key", "two\nlines"));
     assertThat(Files.readString(folder.resolve("kafka/options")))
-        .matches("-javaagent:\\S+=9404:\\S+ -Dmine=1\n");
+        .matches("-javaagent:\\S+=9404:\\S+ .* -Dmine=1\n");
   }
 
   @Test

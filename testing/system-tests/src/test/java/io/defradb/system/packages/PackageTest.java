@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.defradb.lens.LensModules;
 import io.defradb.testing.FreePorts;
+import io.defradb.testing.JavaCommand;
 import io.defradb.testing.Pebble;
 import io.defradb.testing.PrivateSecretService;
 import java.io.File;
@@ -233,18 +234,16 @@ class PackageTest {
 
   private static Path create(String name, int requests, String... options) throws Exception {
     var command =
-        new ArrayList<>(
-            List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp",
-                CHECKOUT.resolve("tools/distribution/target/classes")
-                    + File.pathSeparator
-                    + System.getProperty("java.class.path"), // for ASM
-                "io.defradb.distribution.PackageCommand",
-                CHECKOUT.resolve("defradb-node/target/defradb").toString(),
-                folder.resolve(name).toString(),
-                "2026-01-01T00:00:00Z",
-                Integer.toString(requests)));
+        JavaCommand.of(
+            "-cp",
+            CHECKOUT.resolve("tools/distribution/target/classes")
+                + File.pathSeparator
+                + System.getProperty("java.class.path"), // for ASM
+            "io.defradb.distribution.PackageCommand",
+            CHECKOUT.resolve("defradb-node/target/defradb").toString(),
+            folder.resolve(name).toString(),
+            "2026-01-01T00:00:00Z",
+            Integer.toString(requests));
     command.addAll(List.of(options));
     run(command.toArray(String[]::new));
     return folder.resolve(name);

@@ -14,6 +14,7 @@ import io.defradb.file.FileTrees;
 import io.defradb.node.DefraNode;
 import io.defradb.node.NodeConfig;
 import io.defradb.testing.FreePorts;
+import io.defradb.testing.JavaCommand;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -120,17 +121,17 @@ final class RestartingNode implements AutoCloseable {
     Path log = folder.resolve("backup.log");
     Process process =
         new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                "io.defradb.cli.Main",
-                "backup",
-                command,
-                target.toString(),
-                "--rootdir=" + folder,
-                "--no-keyring",
-                "--url=127.0.0.1:" + port)
+                JavaCommand.of(
+                    "-XX:TieredStopAtLevel=1",
+                    "-cp",
+                    System.getProperty("java.class.path"),
+                    "io.defradb.cli.Main",
+                    "backup",
+                    command,
+                    target.toString(),
+                    "--rootdir=" + folder,
+                    "--no-keyring",
+                    "--url=127.0.0.1:" + port))
             .redirectErrorStream(true)
             .redirectOutput(log.toFile())
             .start();

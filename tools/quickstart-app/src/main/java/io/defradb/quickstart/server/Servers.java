@@ -218,8 +218,7 @@ public final class Servers {
   }
 
   private List<String> java(List<String> options) {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    List<String> command = JavaLauncher.command();
     command.addAll(options);
     command.addAll(javaOptions);
     command.add(
