@@ -87,13 +87,12 @@ public record KeepRule(int count, Duration age, Predicate<BackupKeys> hasOtherPa
       Instant now,
       Consumer<String> warnings)
       throws IOException {
-    List<Backup> own = new ArrayList<>(backups);
+    List<Backup> own = new ArrayList<>(backups.reversed());
     own.removeIf(
         it -> !it.manifest().isOfSameStore(newest) || newest.abandoned().contains(it.number()));
     if (own.size() <= count) {
       return Set.of();
     }
-    Collections.reverse(own);
     Set<Integer> surplus = new HashSet<>();
     int kept = 0;
     boolean hasKeys = false;

@@ -230,8 +230,7 @@ public final class S3Target implements BackupTarget {
     List<XmlElement> versions = new ArrayList<>(listed.childrenWithName("DeleteMarker"));
     versions.addAll(listed.childrenWithName("Version"));
     versions.removeIf(version -> !field(version, "Key").equals(prefix + name));
-    Collections.reverse(versions);
-    for (XmlElement version : versions) {
+    for (XmlElement version : versions.reversed()) {
       if (!deleteVersion(name, version)) {
         return false;
       }

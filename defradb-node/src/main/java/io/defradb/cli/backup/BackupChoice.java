@@ -106,8 +106,9 @@ final class BackupChoice {
   }
 
   private static boolean reaches(BackupManifest manifest, RestorePoint point, String feedId) {
-    return point instanceof RestorePoint.Time at
-        ? !manifest.time().isBefore(at.time())
-        : manifest.feedId().equals(feedId) && manifest.seq() >= ((RestorePoint.Seq) point).seq();
+    return switch (point) {
+      case RestorePoint.Time(var time) -> !manifest.time().isBefore(time);
+      case RestorePoint.Seq(long seq) -> manifest.feedId().equals(feedId) && manifest.seq() >= seq;
+    };
   }
 }

@@ -378,18 +378,19 @@ final class ImportCommand {
     var skipped = new AtomicLong();
     try {
       source.read(row -> {
-        RepeatCheck.Action action = decide(row, maker, check, rejects);
-        if (isFillingById && action instanceof RepeatCheck.Create) {
-          upload.countMissing();
-        } else if (action instanceof RepeatCheck.Skip) {
-          upload.countExisting();
-          skipped.incrementAndGet();
-        } else if (action instanceof RepeatCheck.Create create && !call.isOn("dry-run")) {
-          upload.add(row, create.row().creation());
-        } else if (action instanceof RepeatCheck.Overwrite change && !call.isOn("dry-run")) {
-          upload.addChange(row, change.row().creation());
-        } else if (action instanceof RepeatCheck.Update found && !call.isOn("dry-run")) {
-          updates.add(row, found.row().update(found.docId()));
+        boolean isStoring = !call.isOn("dry-run");
+        switch (decide(row, maker, check, rejects)) {
+          case RepeatCheck.Create _ when isFillingById -> upload.countMissing();
+          case RepeatCheck.Skip _ -> {
+            upload.countExisting();
+            skipped.incrementAndGet();
+          }
+          case RepeatCheck.Create(var draft) when isStoring -> upload.add(row, draft.creation());
+          case RepeatCheck.Overwrite(var draft) when isStoring ->
+              upload.addChange(row, draft.creation());
+          case RepeatCheck.Update(var draft, String docId) when isStoring ->
+              updates.add(row, draft.update(docId));
+          case null, default -> {}
         }
         if (notes.isProgressDue()) {
           notes.print(maker.count() + " of " + survey.rows() + " rows are read");

@@ -58,7 +58,7 @@ record RepeatedRequest(
         reason = failure.getMessage();
       }
       out.println("Trying again in " + pause.toSeconds() + " s: " + reason);
-      Thread.sleep(pause.toMillis());
+      Thread.sleep(pause);
       pause = pause.multipliedBy(2);
       sent.putAll(ofRepetitions);
     }

@@ -87,25 +87,24 @@ final class TypeGuess {
   }
 
   void add(long line, @Nullable Object value) {
-    if (value == null) {
-      hasNulls = true;
-    } else if (value instanceof Cell cell) {
-      addCell(line, cell);
-    } else if (value instanceof ExtendedJson extended) {
-      addExtended(line, extended);
-    } else if (value instanceof NumberLiteral number) {
-      addNumber(number.text());
-    } else if (value instanceof String text) {
-      hasStrings = true;
-      DateText date = TIMESTAMP.matcher(text).matches() ? date(text) : null;
-      shapes.add(date == null || date.offset().isEmpty() ? Shape.TEXT : Shape.DATE);
-    } else if (value instanceof List<?> list) {
-      shapes.add(Shape.LIST);
-      TypeGuess ofItems = items == null ? new TypeGuess(decimalMark) : items;
-      list.forEach(item -> ofItems.add(line, item));
-      items = ofItems;
-    } else {
-      shapes.add(value instanceof Boolean ? Shape.BOOLEAN : Shape.OBJECT);
+    switch (value) {
+      case null -> hasNulls = true;
+      case Cell cell -> addCell(line, cell);
+      case ExtendedJson extended -> addExtended(line, extended);
+      case NumberLiteral number -> addNumber(number.text());
+      case String text -> {
+        hasStrings = true;
+        DateText date = TIMESTAMP.matcher(text).matches() ? date(text) : null;
+        shapes.add(date == null || date.offset().isEmpty() ? Shape.TEXT : Shape.DATE);
+      }
+      case List<?> list -> {
+        shapes.add(Shape.LIST);
+        TypeGuess ofItems = items == null ? new TypeGuess(decimalMark) : items;
+        list.forEach(item -> ofItems.add(line, item));
+        items = ofItems;
+      }
+      case Boolean _ -> shapes.add(Shape.BOOLEAN);
+      default -> shapes.add(Shape.OBJECT);
     }
   }
 

@@ -85,13 +85,11 @@ final class DocumentTransfer {
     try (var access = new TemporaryAccess(documents)) {
       for (Map.Entry<String, List<Head>> document : heads.entrySet()) {
         String docId = document.getKey();
-        Grant grant = access.grant(docId);
-        if (grant instanceof Grant.Granted) {
-          owned.put(docId, document.getValue());
-        } else if (grant instanceof Grant.Open) {
-          open.put(docId, document.getValue());
-        } else if (grant instanceof Grant.Refused refused) {
-          problems.put(docId, "this identity may not move it: " + refused.reason());
+        switch (access.grant(docId)) {
+          case Grant.Granted _ -> owned.put(docId, document.getValue());
+          case Grant.Open _ -> open.put(docId, document.getValue());
+          case Grant.Refused(String reason) ->
+              problems.put(docId, "this identity may not move it: " + reason);
         }
       }
       problems.putAll(fetch(target, collection, owned));

@@ -117,7 +117,7 @@ public final class CertificateRenewal implements AutoCloseable {
                 ? Duration.between(clock.instant(), nextAttempt()).toMillis()
                 : CHECK_MILLIS;
         if (!isClosed) { // acme4j clears the interrupt of a request
-          Thread.sleep(Math.max(1, Math.min(millis, CHECK_MILLIS)));
+          Thread.sleep(Math.clamp(millis, 1L, CHECK_MILLIS));
         }
       }
     } catch (InterruptedException closed) {
@@ -195,14 +195,16 @@ public final class CertificateRenewal implements AutoCloseable {
   private static String reason(Throwable failure) {
     var text = new StringJoiner(": ");
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      String message = cause.getMessage();
-      if (cause instanceof UnresolvedAddressException) {
-        message = "no such host";
-      } else if (cause instanceof SSLHandshakeException) {
-        message = "the TLS handshake with the authority failed (see --acme-ca-file): " + message;
-      } else if (message == null && cause instanceof ConnectException) {
-        message = "cannot connect to the authority";
-      }
+      String message =
+          switch (cause) {
+            case UnresolvedAddressException _ -> "no such host";
+            case SSLHandshakeException _ ->
+                "the TLS handshake with the authority failed (see --acme-ca-file): "
+                    + cause.getMessage();
+            case ConnectException refused when refused.getMessage() == null ->
+                "cannot connect to the authority";
+            default -> cause.getMessage();
+          };
       if (message != null && !text.toString().contains(message)) {
         text.add(message);
       }

@@ -158,17 +158,16 @@ final class AuditEntry implements Auditor.Entry {
   }
 
   private static boolean isSuccess(Response response) {
-    if (response instanceof Response.Uncached uncached) {
-      return isSuccess(uncached.response());
-    }
-    if (response instanceof Response.Framed framed) {
-      return isSuccess(framed.json());
-    }
     int length = GRAPHQL_ERRORS.length;
-    return response.status() < 400
-        && !(response instanceof Response.Buffered body
-            && body.length() >= length
-            && Arrays.equals(body.bytes(), 0, length, GRAPHQL_ERRORS, 0, length));
+    return switch (response) {
+      case Response.Uncached uncached -> isSuccess(uncached.response());
+      case Response.Framed framed -> isSuccess(framed.json());
+      case Response.Buffered body
+          when body.length() >= length
+              && Arrays.equals(body.bytes(), 0, length, GRAPHQL_ERRORS, 0, length) ->
+          false;
+      default -> response.status() < 400;
+    };
   }
 
   private static void optional(JsonWriter line, String name, @Nullable String value) {

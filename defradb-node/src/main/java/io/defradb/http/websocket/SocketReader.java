@@ -78,13 +78,18 @@ final class SocketReader extends SimpleChannelInboundHandler<WebSocketFrame> {
   protected void channelRead0(ChannelHandlerContext ctx, WebSocketFrame frame) {
     afterFrame.run();
     silentPings = 0;
-    if (frame instanceof CloseWebSocketFrame) {
-      socket.close(CloseCode.NORMAL, "");
-      ctx.close();
-    } else if (frame instanceof PingWebSocketFrame) {
-      socket.reply(new PongWebSocketFrame(frame.content().copy()));
-    } else if (!(frame instanceof PongWebSocketFrame) && !socket.isClosing()) {
-      collect(frame);
+    switch (frame) {
+      case CloseWebSocketFrame _ -> {
+        socket.close(CloseCode.NORMAL, "");
+        ctx.close();
+      }
+      case PingWebSocketFrame _ -> socket.reply(new PongWebSocketFrame(frame.content().copy()));
+      case PongWebSocketFrame _ -> {}
+      default -> {
+        if (!socket.isClosing()) {
+          collect(frame);
+        }
+      }
     }
   }
 

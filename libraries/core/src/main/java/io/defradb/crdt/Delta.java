@@ -7,7 +7,7 @@ import io.defradb.multiformats.Bytes;
  * A change to one CRDT (a field, document or collection), carried as the payload of a commit block
  * in the Merkle DAG. It is encoded as the keyed IPLD union {@code CRDT}.
  */
-public sealed interface Delta permits Delta.Lww, Delta.Counter, Delta.Composite, Delta.Collection {
+public sealed interface Delta {
 
   /**
    * Returns the height in the Merkle clock: 1 without heads, otherwise 1 + the greatest priority of
@@ -18,13 +18,23 @@ public sealed interface Delta permits Delta.Lww, Delta.Counter, Delta.Composite,
   /** Returns the collection version that was active on the node that created the delta. */
   String schemaVersionId();
 
+  /** A change to one field of a document. */
+  sealed interface Field extends Delta {
+    DocId docId();
+
+    String fieldName();
+
+    /** Returns the value or the amount in CBOR, or its cipher text. */
+    Bytes data();
+  }
+
   /**
    * Sets a register.
    *
    * @param data the field's value in CBOR, or its cipher text; CBOR null clears the field
    */
   record Lww(DocId docId, String fieldName, long priority, String schemaVersionId, Bytes data)
-      implements Delta {}
+      implements Field {}
 
   /**
    * Adds to a counter.
@@ -34,7 +44,7 @@ public sealed interface Delta permits Delta.Lww, Delta.Counter, Delta.Composite,
    */
   record Counter(
       DocId docId, String fieldName, long priority, long nonce, String schemaVersionId, Bytes data)
-      implements Delta {}
+      implements Field {}
 
   /**
    * Creates, updates or deletes a document.

@@ -104,30 +104,24 @@ final class JavaValues {
       throw new DefraException(
           ErrorCode.INVALID_VALUE, "a value is nested too deeply, or contains itself");
     }
-    if (value instanceof Integer || value instanceof Short || value instanceof Byte) {
-      return ((Number) value).longValue();
-    }
-    if (value == null || value instanceof Boolean || value instanceof Number) {
-      return value;
-    }
-    if (value instanceof CharSequence) {
-      return value.toString();
-    }
-    if (value instanceof byte[] bytes) {
-      return HexFormat.of().formatHex(bytes);
-    }
-    if (value instanceof Temporal time) {
-      return DateTimes.format(time);
-    }
-    if (value instanceof Map<?, ?> map) {
-      var members = new LinkedHashMap<String, @Nullable Object>();
-      map.forEach((name, member) -> members.put(String.valueOf(name), input(member, depth + 1)));
-      if (members.size() < map.size()) {
-        throw new DefraException(ErrorCode.INVALID_VALUE, "two keys of a map are equal as strings");
+    return switch (value) {
+      case null -> null;
+      case Integer _, Short _, Byte _ -> ((Number) value).longValue();
+      case Boolean _, Number _ -> value;
+      case CharSequence text -> text.toString();
+      case byte[] bytes -> HexFormat.of().formatHex(bytes);
+      case Temporal time -> DateTimes.format(time);
+      case Map<?, ?> map -> {
+        var members = new LinkedHashMap<String, @Nullable Object>();
+        map.forEach((name, member) -> members.put(String.valueOf(name), input(member, depth + 1)));
+        if (members.size() < map.size()) {
+          throw new DefraException(
+              ErrorCode.INVALID_VALUE, "two keys of a map are equal as strings");
+        }
+        yield members;
       }
-      return members;
-    }
-    return items(value, depth);
+      default -> items(value, depth);
+    };
   }
 
   private static List<@Nullable Object> items(Object value, int depth) {

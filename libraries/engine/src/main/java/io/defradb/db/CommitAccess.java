@@ -99,13 +99,11 @@ public final class CommitAccess {
 
   /** Returns the document that the delta changes, or {@code null} for a delta of a collection. */
   public static @Nullable DocId docId(Delta delta) {
-    if (delta instanceof Delta.Lww lww) {
-      return lww.docId();
-    }
-    if (delta instanceof Delta.Counter counter) {
-      return counter.docId();
-    }
-    return delta instanceof Delta.Composite composite ? composite.docId() : null;
+    return switch (delta) {
+      case Delta.Field field -> field.docId();
+      case Delta.Composite composite -> composite.docId();
+      case Delta.Collection _ -> null;
+    };
   }
 
   /**

@@ -17,14 +17,14 @@ public final class SourceText {
   /** Appends a number, text or null. */
   public SourceText add(Value value) {
     text.append(
-            switch (value.type()) {
-              case NULL -> "<nil>";
-              case TEXT -> ((Value.Text) value).value();
-              case FLOAT64 -> number(((Value.Float64) value).value(), false);
-              case FLOAT32 -> number(((Value.Float32) value).value(), true);
-              case INT -> Long.toString(((Value.Int) value).value());
-              case BOOL -> Boolean.toString(((Value.Bool) value).value());
-              case LIST, MAP -> value.toString();
+            switch (value) {
+              case Value.Null _ -> "<nil>";
+              case Value.Text(String string) -> string;
+              case Value.Float64(double real) -> number(real, false);
+              case Value.Float32(float real) -> number(real, true);
+              case Value.Int(long whole) -> Long.toString(whole);
+              case Value.Bool(boolean flag) -> Boolean.toString(flag);
+              case Value.Items _, Value.Fields _ -> value.toString();
             })
         .append('\n');
     return this;

@@ -44,8 +44,7 @@ public final class HeapBudget {
   private final AtomicLong taken = new AtomicLong();
   private final AtomicLong atWork = new AtomicLong();
 
-  @SuppressWarnings("ThreadLocalUsage") // a node has one budget, and clears it after each request
-  private final ThreadLocal<HeapShare> running = new ThreadLocal<>();
+  private final ScopedValue<HeapShare> running = ScopedValue.newInstance();
 
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
   private long waitingBytes;
@@ -196,16 +195,11 @@ public final class HeapBudget {
    * Returns the share of the request that runs on this thread, or {@code null} outside of requests.
    */
   public @Nullable HeapShare running() {
-    return running.get();
+    return running.isBound() ? running.get() : null;
   }
 
   /** Runs a part of a request. Memory taken on this thread counts for {@code share}. */
   public <T> T run(HeapShare share, Supplier<T> work) {
-    running.set(share);
-    try {
-      return work.get();
-    } finally {
-      running.remove();
-    }
+    return ScopedValue.where(running, share).call(work::get);
   }
 }

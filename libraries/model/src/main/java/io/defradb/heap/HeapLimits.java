@@ -49,7 +49,7 @@ public record HeapLimits(
   public static HeapLimits of(long heapBytes) {
     long requests = heapBytes - Math.max(OWN_BYTES_MIN, heapBytes / OWN_SHARE);
     requests = Math.max(requests, heapBytes / 3);
-    long steps = (heapBytes / ONE_REQUEST_SHARE + STEP - 1) / STEP;
+    long steps = Math.ceilDiv(heapBytes / ONE_REQUEST_SHARE, STEP);
     long one = Math.min(ONE_REQUEST_BYTES_MAX, steps * STEP);
     long value = Math.min(COMMIT_BYTES_MAX, requests / BodyWeight.LONGEST_TEXT_FACTOR);
     return new HeapLimits(

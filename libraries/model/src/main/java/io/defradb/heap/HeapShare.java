@@ -146,7 +146,7 @@ public final class HeapShare {
   }
 
   private static long portions(long bytes) {
-    return bytes <= FREE_BYTES ? 0 : (bytes + PORTION - 1) / PORTION * PORTION;
+    return bytes <= FREE_BYTES ? 0 : Math.ceilDiv(bytes, PORTION) * PORTION;
   }
 
   private boolean count() {

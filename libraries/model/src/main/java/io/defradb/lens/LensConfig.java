@@ -10,7 +10,6 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.json.JsonMembers;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 
 /**
@@ -45,10 +44,9 @@ public record LensConfig(List<Module> modules, boolean isWritten) {
   /** Returns the inverse lens: the modules in reverse order, each inverted. */
   public LensConfig inverted() {
     var back = new ArrayList<Module>();
-    for (Module module : modules) {
+    for (Module module : modules.reversed()) {
       back.add(new Module(module.path(), !module.isInverse(), module.argumentsJson()));
     }
-    Collections.reverse(back);
     return new LensConfig(back);
   }
 

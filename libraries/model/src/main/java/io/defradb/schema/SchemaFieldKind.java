@@ -75,16 +75,7 @@ public sealed interface SchemaFieldKind {
 
   /** Returns whether this is an array or the many side of a relation. */
   default boolean isArray() {
-    if (this instanceof Scalar scalar) {
-      return scalar.kind().isArray();
-    }
-    if (this instanceof Named named) {
-      return named.isArray();
-    }
-    if (this instanceof CollectionRef ref) {
-      return ref.isArray();
-    }
-    return this instanceof SelfRef self && self.isArray();
+    return this instanceof Scalar(FieldKind kind) && kind.isArray(); // relations override this
   }
 
   /**
@@ -92,21 +83,15 @@ public sealed interface SchemaFieldKind {
    * collection ID.
    */
   default String text() {
-    if (this instanceof Scalar scalar) {
-      return scalar.kind().sdl();
-    }
-    if (this instanceof Unknown unknown) {
-      return Integer.toString(unknown.number());
-    }
-    String target;
-    if (this instanceof Named named) {
-      target = named.name();
-    } else if (this instanceof CollectionRef ref) {
-      target = ref.root();
-    } else {
-      String relativeId = ((SelfRef) this).relativeId();
-      target = relativeId.isEmpty() ? "Self" : "Self-" + relativeId;
-    }
-    return isArray() ? "[" + target + "]" : target;
+    String target =
+        switch (this) {
+          case Scalar(FieldKind kind) -> kind.sdl();
+          case Unknown(int number) -> Integer.toString(number);
+          case Named named -> named.name();
+          case CollectionRef ref -> ref.root();
+          case SelfRef(String relativeId, _) ->
+              relativeId.isEmpty() ? "Self" : "Self-" + relativeId;
+        };
+    return isRelation() && isArray() ? "[" + target + "]" : target;
   }
 }

@@ -56,22 +56,21 @@ public final class SchemaText {
   }
 
   private static void append(StringBuilder text, SchemaFieldKind kind) {
-    if (kind instanceof SchemaFieldKind.Scalar scalar) {
-      text.append(scalar.kind().number());
-    } else if (kind instanceof SchemaFieldKind.Unknown unknown) {
-      text.append(unknown.number());
-    } else if (kind instanceof SchemaFieldKind.Named named) {
-      text.append("{\"Name\":");
-      quote(text, named.name());
-      text.append(",\"Array\":").append(named.isArray()).append('}');
-    } else if (kind instanceof SchemaFieldKind.CollectionRef ref) {
-      text.append("{\"Array\":").append(ref.isArray()).append(",\"Root\":");
-      quote(text, ref.root());
-      text.append('}');
-    } else if (kind instanceof SchemaFieldKind.SelfRef self) {
-      text.append("{\"RelativeID\":");
-      quote(text, self.relativeId());
-      text.append(",\"Array\":").append(self.isArray()).append('}');
+    switch (kind) {
+      case SchemaFieldKind.Scalar scalar -> text.append(scalar.kind().number());
+      case SchemaFieldKind.Unknown(int number) -> text.append(number);
+      case SchemaFieldKind.Named(String name, boolean isArray) -> {
+        quote(text.append("{\"Name\":"), name);
+        text.append(",\"Array\":").append(isArray).append('}');
+      }
+      case SchemaFieldKind.CollectionRef(String root, boolean isArray) -> {
+        quote(text.append("{\"Array\":").append(isArray).append(",\"Root\":"), root);
+        text.append('}');
+      }
+      case SchemaFieldKind.SelfRef(String relativeId, boolean isArray) -> {
+        quote(text.append("{\"RelativeID\":"), relativeId);
+        text.append(",\"Array\":").append(isArray).append('}');
+      }
     }
   }
 

@@ -26,10 +26,9 @@ final class StronglyConnectedComponents {
             target -> reversed.computeIfAbsent(target, key -> new ArrayList<>()).add(name)));
     Map<String, Integer> numbers = new HashMap<>();
     int last = 0;
-    List<String> finished = finishOrder(targets);
-    for (int i = finished.size() - 1; i >= 0; i--) {
-      if (!numbers.containsKey(finished.get(i))) {
-        mark(finished.get(i), ++last, reversed, numbers);
+    for (String name : finishOrder(targets).reversed()) {
+      if (!numbers.containsKey(name)) {
+        mark(name, ++last, reversed, numbers);
       }
     }
     return numbers;

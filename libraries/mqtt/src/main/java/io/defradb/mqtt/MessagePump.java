@@ -137,15 +137,17 @@ record MessagePump(
         return;
       }
       packets.add(packet);
-      if (packet instanceof Packet.Publish publish && subscriptions.isRepeatedRetained(publish)) {
-        state.count(MqttIntake.Count.IGNORED);
-      } else if (packet instanceof Packet.Publish publish) {
-        Instant time = state.received(clock.instant(), publish.qos());
-        writes.add(
-            new Write.Received(publish, new Message(publish.topic(), publish.payload(), time)));
-        bytes += publish.topic().length() + publish.payload().length();
-      } else if (packet instanceof Packet.Release release) {
-        writes.add(new Write.Released(release.id()));
+      switch (packet) {
+        case Packet.Publish publish when subscriptions.isRepeatedRetained(publish) ->
+            state.count(MqttIntake.Count.IGNORED);
+        case Packet.Publish publish -> {
+          Instant time = state.received(clock.instant(), publish.qos());
+          writes.add(
+              new Write.Received(publish, new Message(publish.topic(), publish.payload(), time)));
+          bytes += publish.topic().length() + publish.payload().length();
+        }
+        case Packet.Release(int id) -> writes.add(new Write.Released(id));
+        case Packet.Subscribed _, Packet.Unsubscribed _ -> {}
       }
     } while (packets.size() < PACKETS_MAX && bytes < BYTES_MAX && connection.hasInput());
   }
@@ -166,7 +168,7 @@ record MessagePump(
         if (!isWanted.getAsBoolean()) {
           return false;
         }
-        Thread.sleep(POLL.toMillis());
+        Thread.sleep(POLL);
       }
       connection.keepAlive();
     }

@@ -209,15 +209,14 @@ public final class MqttSubscriber implements MqttIntake {
   }
 
   private static String describe(IOException failure) {
-    if (failure instanceof EOFException) {
-      return "it has closed the connection. If it does so at once, check the port, TLS and the client ID";
-    }
-    if (failure instanceof SSLException) {
-      return "TLS has failed; check --mqtt-ca-file and --mqtt-cert-file: " + failure.getMessage();
-    }
-    return failure instanceof UnknownHostException
-        ? "its name is unknown"
-        : String.valueOf(failure.getMessage());
+    return switch (failure) {
+      case EOFException _ ->
+          "it has closed the connection. If it does so at once, check the port, TLS and the client ID";
+      case SSLException _ ->
+          "TLS has failed; check --mqtt-ca-file and --mqtt-cert-file: " + failure.getMessage();
+      case UnknownHostException _ -> "its name is unknown";
+      default -> String.valueOf(failure.getMessage());
+    };
   }
 
   @Override

@@ -118,14 +118,14 @@ final class WriteAttempt {
    * @throws MisfitException if a reading does not fit the stored data
    */
   @Nullable Count apply(Write write, Map<Integer, String> misfits) {
-    if (write instanceof Write.Received received) {
-      return receive(received.packet(), received.message(), misfits);
-    }
-    if (write instanceof Write.Retried retried) {
-      return retry(retried, misfits);
-    }
-    deliveries.release(((Write.Released) write).id());
-    return null;
+    return switch (write) {
+      case Write.Received(var packet, Message message) -> receive(packet, message, misfits);
+      case Write.Retried retried -> retry(retried, misfits);
+      case Write.Released(int id) -> {
+        deliveries.release(id);
+        yield null;
+      }
+    };
   }
 
   private Count receive(Packet.Publish packet, Message message, Map<Integer, String> misfits) {

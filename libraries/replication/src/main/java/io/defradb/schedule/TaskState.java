@@ -84,16 +84,18 @@ final class TaskState {
 
   void finish(long now, Outcome outcome) {
     phase = isClosed() ? Phase.CLOSED : Phase.WAITING;
-    if (outcome instanceof Outcome.Failed failed) {
-      backOff(now, failed);
-    } else if (outcome instanceof Outcome.Repeat repeat) {
-      resetBackoff();
-      request(now + repeat.delay().toNanos());
-    } else if (outcome instanceof Outcome.Pause pause) {
-      resetBackoff();
-      backoffEnd = now + pause.length().toNanos();
-    } else if (outcome == Outcome.Step.CONTINUE) {
-      request(now);
+    switch (outcome) {
+      case Outcome.Failed failed -> backOff(now, failed);
+      case Outcome.Repeat(var delay) -> {
+        resetBackoff();
+        request(now + delay.toNanos());
+      }
+      case Outcome.Pause(var length) -> {
+        resetBackoff();
+        backoffEnd = now + length.toNanos();
+      }
+      case Outcome.Step.CONTINUE -> request(now);
+      case Outcome.Step.WAIT -> {}
     }
   }
 

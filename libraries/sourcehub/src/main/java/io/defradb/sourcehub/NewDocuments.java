@@ -12,8 +12,8 @@ import io.defradb.sourcehub.chain.AcpCommands;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +27,7 @@ final class NewDocuments {
 
   private final Chain chain;
   private final Transaction transaction;
-  private final Map<Document, Creation> pending = new LinkedHashMap<>();
+  private final SequencedMap<Document, Creation> pending = new LinkedHashMap<>();
 
   private record Document(ResourceId resource, DocId docId) {}
 
@@ -91,7 +91,7 @@ final class NewDocuments {
         pending.clear();
       } catch (DefraException failure) {
         if (failure.code().category().isRetryable() || !removeRegistered()) {
-          var first = pending.entrySet().iterator().next();
+          var first = pending.firstEntry();
           throw failed(first.getKey(), first.getValue(), failure);
         }
       }

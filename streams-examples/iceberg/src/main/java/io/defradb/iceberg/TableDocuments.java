@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.connect.iceberg.column.Columns;
 import java.io.IOException;
 import java.math.BigDecimal;
-import java.util.ArrayList;
+import java.time.temporal.Temporal;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.StreamSupport;
@@ -43,14 +43,11 @@ final class TableDocuments {
   }
 
   private static @Nullable Object plain(@Nullable Object value) {
-    if (value instanceof List<?> items) {
-      List<@Nullable Object> plain = new ArrayList<>();
-      items.forEach(item -> plain.add(plain(item)));
-      return plain;
-    }
-    if (value instanceof BigDecimal number) {
-      return number.toPlainString();
-    }
-    return value instanceof java.time.temporal.Temporal ? value.toString() : value;
+    return switch (value) {
+      case List<?> items -> items.stream().map(TableDocuments::plain).toList();
+      case BigDecimal number -> number.toPlainString();
+      case Temporal time -> time.toString();
+      case null, default -> value;
+    };
   }
 }

@@ -98,7 +98,7 @@ final class LakeWriter implements AutoCloseable {
     while (isWanted.getAsBoolean()) {
       lookForTopics();
       if (collections.isEmpty()) {
-        Thread.sleep(POLL.toMillis()); // a consumer without partitions cannot be polled
+        Thread.sleep(POLL); // a consumer without partitions cannot be polled
         continue;
       }
       collections.values().forEach(CollectionWriter::checkIfDue);

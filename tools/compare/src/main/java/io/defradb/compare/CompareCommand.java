@@ -195,7 +195,7 @@ public final class CompareCommand implements Callable<Integer> {
         new Metrics(new InetSocketAddress(address.getHost(), address.getPort()), pause)) {
       while (true) {
         metrics.update(runAndPrint(), Instant.now());
-        Thread.sleep(pause.toMillis());
+        Thread.sleep(pause);
       }
     }
   }

@@ -131,7 +131,7 @@ final class DataRun {
       }
       bridge.requireAlive();
       terminal.progress(what, now, Math.max(total, now + 1), began);
-      Thread.sleep(pause.toMillis());
+      Thread.sleep(pause);
       now = count.now();
     }
     terminal.progress(what, now, total, began);

@@ -55,26 +55,21 @@ record CcipEndpoint(GraphqlService service, Method method) implements Endpoint {
         JsonBody.DECODER.read(JsonBody.parse(decode(data)), GraphqlRequestParser.SHAPE);
     MemberCheck.require(request.object(), GraphqlRequestParser.SHAPE);
     GraphqlRequest graphql = GraphqlRequestParser.request(request);
-    GraphqlService.Outcome outcome =
-        service.run(call, new GraphqlCall(graphql, ResponseFormat.PLAIN, null));
-    if (outcome instanceof GraphqlService.Outcome.Failed failed) {
-      outcome = new GraphqlService.Outcome.Answered(failed.failure().json(ResponseFormat.PLAIN));
-    }
-    if (outcome instanceof GraphqlService.Outcome.Answered answered) {
-      JsonWriter json = answered.json();
-      byte[] answer = json.toBytes();
-      Response response =
-          Response.json(
-              new JsonWriter()
-                  .beginObject()
-                  .name("data")
-                  .string("0x" + HexFormat.of().formatHex(answer))
-                  .endObject());
-      return method == Method.GET && graphql.canWrite()
-          ? new Response.Uncached(response)
-          : response;
-    }
-    throw new DefraException(ErrorCode.UNSUPPORTED, "streaming not supported");
+    JsonWriter json =
+        switch (service.run(call, new GraphqlCall(graphql, ResponseFormat.PLAIN, null))) {
+          case GraphqlService.Outcome.Answered answered -> answered.json();
+          case GraphqlService.Outcome.Failed(var failure) -> failure.json(ResponseFormat.PLAIN);
+          case GraphqlService.Outcome.Subscribed _ ->
+              throw new DefraException(ErrorCode.UNSUPPORTED, "streaming not supported");
+        };
+    Response response =
+        Response.json(
+            new JsonWriter()
+                .beginObject()
+                .name("data")
+                .string("0x" + HexFormat.of().formatHex(json.toBytes()))
+                .endObject());
+    return method == Method.GET && graphql.canWrite() ? new Response.Uncached(response) : response;
   }
 
   private static byte[] decode(String data) {

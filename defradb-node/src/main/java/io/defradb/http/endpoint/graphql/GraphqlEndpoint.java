@@ -72,15 +72,15 @@ record GraphqlEndpoint(GraphqlService service, Method method) implements Endpoin
       }
       throw failure;
     }
-    if (outcome instanceof GraphqlService.Outcome.Subscribed subscribed) {
-      return Response.stream(graphql.eventFormat().contentType(), subscribed.events());
-    }
-    if (outcome instanceof GraphqlService.Outcome.Failed failed) {
-      Failure failure = failed.failure();
-      boolean hasStatus = format == ResponseFormat.GRAPHQL_RESPONSE && failure.isInvalid();
-      return formatted(graphql, Response.json(hasStatus ? 400 : 200, failure.json(format)));
-    }
-    return formatted(graphql, Response.json(((GraphqlService.Outcome.Answered) outcome).json()));
+    return switch (outcome) {
+      case GraphqlService.Outcome.Answered(var json) -> formatted(graphql, Response.json(json));
+      case GraphqlService.Outcome.Subscribed(var events) ->
+          Response.stream(graphql.eventFormat().contentType(), events);
+      case GraphqlService.Outcome.Failed(Failure failure) -> {
+        boolean hasStatus = format == ResponseFormat.GRAPHQL_RESPONSE && failure.isInvalid();
+        yield formatted(graphql, Response.json(hasStatus ? 400 : 200, failure.json(format)));
+      }
+    };
   }
 
   private Response formatted(GraphqlCall graphql, Response json) {

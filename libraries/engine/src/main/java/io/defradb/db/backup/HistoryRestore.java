@@ -133,16 +133,19 @@ public final class HistoryRestore {
         throw CarReader.corrupt("it continues after its end");
       }
       last = HistoryMark.read(section.bytes());
-      if (last instanceof HistoryMark.Collections collections) {
-        described.clear();
-        collections.entries().forEach(entry -> described.put(entry.id(), entry));
-      } else if (last instanceof HistoryMark.Values found) {
-        values = found;
-      } else if (last instanceof HistoryMark.Unit unit) {
-        unitsRead++;
-        if (used.add(unit.collectionId()) && used.size() > COLLECTIONS_MAX) {
-          throw CarReader.corrupt("it has too many collections");
+      switch (last) {
+        case HistoryMark.Collections(var entries) -> {
+          described.clear();
+          entries.forEach(entry -> described.put(entry.id(), entry));
         }
+        case HistoryMark.Values found -> values = found;
+        case HistoryMark.Unit unit -> {
+          unitsRead++;
+          if (used.add(unit.collectionId()) && used.size() > COLLECTIONS_MAX) {
+            throw CarReader.corrupt("it has too many collections");
+          }
+        }
+        case null, default -> {}
       }
       blocks++;
     }
@@ -165,18 +168,17 @@ public final class HistoryRestore {
     var car = new CarReader(in);
     car.header();
     for (CarReader.Section section = car.next(); section != null; section = car.next()) {
-      HistoryMark mark = HistoryMark.read(section.bytes());
-      if (mark instanceof HistoryMark.Unit unit) {
-        units.add(unit);
-        if (units.size() >= UNITS_MAX || bytes > BYTES_MAX / 2 || hasPending) {
-          apply();
+      switch (HistoryMark.read(section.bytes())) {
+        case null -> take(section);
+        case HistoryMark.Unit unit -> {
+          units.add(unit);
+          if (units.size() >= UNITS_MAX || bytes > BYTES_MAX / 2 || hasPending) {
+            apply();
+          }
         }
-      } else if (mark instanceof HistoryMark.Rights rights) {
-        carried.put(rights.docId(), rights);
-      } else if (mark instanceof HistoryMark.Summary summary) {
-        summaries.put(summary.docId(), summary.state());
-      } else if (mark == null) {
-        take(section);
+        case HistoryMark.Rights rights -> carried.put(rights.docId(), rights);
+        case HistoryMark.Summary(String docId, var state) -> summaries.put(docId, state);
+        default -> {}
       }
       if (Math.max(carried.size(), summaries.size()) > UNITS_MAX) {
         throw CarReader.corrupt("it has rights or summaries without documents");

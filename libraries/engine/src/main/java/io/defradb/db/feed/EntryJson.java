@@ -160,12 +160,10 @@ final class EntryJson {
 
   static void origin(JsonWriter json, Origin origin) {
     json.name("origin").beginObject().name("kind");
-    if (origin instanceof Origin.Remote remote) {
-      json.string("remote").name("peer").string(remote.peerId());
-    } else if (origin instanceof Origin.Ingest ingest) {
-      json.string("ingest").name("sink").string(ingest.sink());
-    } else {
-      json.string("local");
+    switch (origin) {
+      case Origin.Local _ -> json.string("local");
+      case Origin.Remote(String peerId) -> json.string("remote").name("peer").string(peerId);
+      case Origin.Ingest(String sink) -> json.string("ingest").name("sink").string(sink);
     }
     json.endObject();
   }
@@ -231,10 +229,8 @@ final class EntryJson {
     if (block == null || SealedBlocks.isSealed(block)) {
       return;
     }
-    if (block.delta() instanceof Delta.Lww lww) {
-      json.name(link.name()).string(base64(lww.data()));
-    } else if (block.delta() instanceof Delta.Counter counter) {
-      json.name(link.name()).string(base64(counter.data()));
+    if (block.delta() instanceof Delta.Field field) {
+      json.name(link.name()).string(base64(field.data()));
     }
   }
 

@@ -35,10 +35,11 @@ public record FeedQuery(
     INGEST;
 
     static OriginKind of(Origin origin) {
-      if (origin instanceof Origin.Remote) {
-        return REMOTE;
-      }
-      return origin instanceof Origin.Ingest ? INGEST : LOCAL;
+      return switch (origin) {
+        case Origin.Local _ -> LOCAL;
+        case Origin.Remote _ -> REMOTE;
+        case Origin.Ingest _ -> INGEST;
+      };
     }
   }
 

@@ -113,16 +113,14 @@ final class TimeTravelReader {
         continue;
       }
       open.addAll(block.heads());
-      if (block.delta() instanceof Delta.Composite composite) {
-        reached
-            .computeIfAbsent(composite.docId(), docId -> new Past(held))
-            .add(next, block, composite);
-      } else if (block.delta() instanceof Delta.Lww lww) {
-        reached.computeIfAbsent(lww.docId(), docId -> new Past(held)).add(block);
-      } else if (block.delta() instanceof Delta.Counter counter) {
-        reached.computeIfAbsent(counter.docId(), docId -> new Past(held)).add(block);
-      } else {
-        block.links().forEach(link -> open.add(link.cid()));
+      switch (block.delta()) {
+        case Delta.Composite composite ->
+            reached
+                .computeIfAbsent(composite.docId(), _ -> new Past(held))
+                .add(next, block, composite);
+        case Delta.Field field ->
+            reached.computeIfAbsent(field.docId(), _ -> new Past(held)).add(block);
+        case Delta.Collection _ -> block.links().forEach(link -> open.add(link.cid()));
       }
     }
     return reached;

@@ -38,20 +38,17 @@ public final class EqualValues {
     if (!hasSeveralForms(kind)) {
       return value;
     }
-    return switch (value.type()) {
-      case NULL, BOOL -> value;
-      case INT ->
-          kind == FieldKind.FLOAT32
-              ? new Value.Float32(((Value.Int) value).value())
-              : new Value.Float64(((Value.Int) value).value());
-      case FLOAT64 -> new Value.Float64(((Value.Float64) value).value() + 0.0);
-      case FLOAT32 -> new Value.Float32(((Value.Float32) value).value() + 0.0f);
-      case TEXT -> kind == FieldKind.DATE_TIME ? inUtc((Value.Text) value) : value;
-      case LIST ->
-          new Value.Items(
-              ((Value.Items) value).values().stream().map(it -> normal(kind, it)).toList());
-      case MAP -> {
-        var members = new TreeMap<>(((Value.Fields) value).values());
+    return switch (value) {
+      case Value.Null _, Value.Bool _ -> value;
+      case Value.Int(long whole) ->
+          kind == FieldKind.FLOAT32 ? new Value.Float32(whole) : new Value.Float64(whole);
+      case Value.Float64(double real) -> new Value.Float64(real + 0.0);
+      case Value.Float32(float real) -> new Value.Float32(real + 0.0f);
+      case Value.Text text -> kind == FieldKind.DATE_TIME ? inUtc(text) : text;
+      case Value.Items(var items) ->
+          new Value.Items(items.stream().map(it -> normal(kind, it)).toList());
+      case Value.Fields(var fields) -> {
+        var members = new TreeMap<>(fields);
         members.replaceAll((name, member) -> normal(kind, member));
         yield new Value.Fields(members);
       }

@@ -74,24 +74,23 @@ final class IndexedValues {
   }
 
   private static void leaves(Value value, List<String> path, Collection<Bytes> values) {
-    if (value instanceof Value.Fields fields) {
-      fields
-          .values()
-          .forEach((name, member) -> {
+    switch (value) {
+      case Value.Fields(var fields) ->
+          fields.forEach((name, member) -> {
             path.add(name);
             leaves(member, path, values);
-            path.remove(path.size() - 1);
+            path.removeLast();
           });
-    } else if (value instanceof Value.Items items) {
-      path.add(ELEMENT);
-      for (Value item : items.values()) {
-        if (!(item instanceof Value.Items) && !(item instanceof Value.Fields)) {
-          values.add(leaf(path, item));
+      case Value.Items(var items) -> {
+        path.add(ELEMENT);
+        for (Value item : items) {
+          if (!(item instanceof Value.Items) && !(item instanceof Value.Fields)) {
+            values.add(leaf(path, item));
+          }
         }
+        path.removeLast();
       }
-      path.remove(path.size() - 1);
-    } else {
-      values.add(leaf(path, value));
+      default -> values.add(leaf(path, value));
     }
   }
 

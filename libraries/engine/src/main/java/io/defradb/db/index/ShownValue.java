@@ -29,18 +29,15 @@ final class ShownValue {
   private ShownValue() {}
 
   static String of(FieldKind kind, Value value) {
-    if (kind == FieldKind.DATE_TIME && value instanceof Value.Text text) {
-      return time(text.value());
-    }
-    return switch (value.type()) {
-      case NULL -> "<nil>";
-      case BOOL -> Boolean.toString(((Value.Bool) value).value());
-      case INT -> Long.toString(((Value.Int) value).value());
-      case FLOAT64 -> Decimals.messageText(((Value.Float64) value).value());
-      case FLOAT32 -> Decimals.messageText(((Value.Float32) value).value());
-      case TEXT -> ((Value.Text) value).value();
-      case LIST -> list(kind, ((Value.Items) value).values());
-      case MAP -> map(kind, ((Value.Fields) value).values());
+    return switch (value) {
+      case Value.Null _ -> "<nil>";
+      case Value.Bool(boolean flag) -> Boolean.toString(flag);
+      case Value.Int(long whole) -> Long.toString(whole);
+      case Value.Float64(double real) -> Decimals.messageText(real);
+      case Value.Float32(float real) -> Decimals.messageText(real);
+      case Value.Text(String text) -> kind == FieldKind.DATE_TIME ? time(text) : text;
+      case Value.Items(var items) -> list(kind, items);
+      case Value.Fields(var fields) -> map(kind, fields);
     };
   }
 

@@ -102,11 +102,12 @@ final class ClientReceipts {
         .prefixed(receipt.digest)
         .varint(receipt.results.size());
     for (ClientResult result : receipt.results) {
-      if (result instanceof Applied applied) {
-        out.bool(true).text(applied.docId()).varint(applied.conflicts().size());
-        applied.conflicts().forEach(out::text);
-      } else {
-        out.bool(false).text(((Rejected) result).code());
+      switch (result) {
+        case Applied(String docId, var conflicts) -> {
+          out.bool(true).text(docId).varint(conflicts.size());
+          conflicts.forEach(out::text);
+        }
+        case Rejected(String code, _) -> out.bool(false).text(code);
       }
     }
   }

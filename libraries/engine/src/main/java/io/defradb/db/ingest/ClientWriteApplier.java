@@ -47,17 +47,18 @@ final class ClientWriteApplier {
     CollectionVersion version = transaction.catalog().requireByName(write.collection());
     version.requireNoView();
     var collection = new IngestCollection(version);
-    if (write.action() instanceof ClientBatch.Upsert upsert) {
-      return upsert(collection, collection.parseKey(upsert.key()), write);
-    }
-    if (write.action() instanceof ClientBatch.Update update) {
-      return update(collection, require(version, update.docId(), false), write);
-    }
-    StoredDocument stored = require(version, ((ClientBatch.Delete) write.action()).docId(), true);
-    if (!stored.isDeleted()) {
-      writer.delete(version, stored.docId());
-    }
-    return new Applied(stored.docId().text(), List.of());
+    return switch (write.action()) {
+      case ClientBatch.Upsert(var key) -> upsert(collection, collection.parseKey(key), write);
+      case ClientBatch.Update(String docId) ->
+          update(collection, require(version, docId, false), write);
+      case ClientBatch.Delete(String docId) -> {
+        StoredDocument stored = require(version, docId, true);
+        if (!stored.isDeleted()) {
+          writer.delete(version, stored.docId());
+        }
+        yield new Applied(stored.docId().text(), List.of());
+      }
+    };
   }
 
   private StoredDocument require(CollectionVersion version, String id, boolean isDeletedShown) {

@@ -110,16 +110,16 @@ final class OperationApplier {
     }
     IngestCollection collection =
         collections.computeIfAbsent(operation.collection(), this::collection);
-    if (operation.target() instanceof ByKey target) {
-      return applyByKey(operation, collection, target);
-    }
-    if (operation.target() instanceof IngestOperation.All all) {
-      tables.requireOwner(collection, operation.row());
-      tables.requireOnlySource(collection, operation.row());
-      return new Truncation(documents, writer, transaction.markers(), keyChanges)
-          .step(operation, collection, all);
-    }
-    return applyByDocId(operation, collection, ((ByDocId) operation.target()).docId());
+    return switch (operation.target()) {
+      case ByKey target -> applyByKey(operation, collection, target);
+      case ByDocId(String docId) -> applyByDocId(operation, collection, docId);
+      case IngestOperation.All all -> {
+        tables.requireOwner(collection, operation.row());
+        tables.requireOnlySource(collection, operation.row());
+        yield new Truncation(documents, writer, transaction.markers(), keyChanges)
+            .step(operation, collection, all);
+      }
+    };
   }
 
   private IngestCollection collection(String name) {

@@ -5,6 +5,7 @@ import io.defradb.dag.Block;
 import io.defradb.dag.BlockCodec;
 import io.defradb.dag.DagLink;
 import io.defradb.dag.SignatureBlock;
+import io.defradb.db.CommitAccess;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.multiformats.Cid;
@@ -81,12 +82,11 @@ public final class BlockEncoder {
   /** Returns false for the rare strings and links that this form would change. */
   private boolean isExact(Block commit) {
     Delta delta = commit.delta();
-    DocId docId = docId(delta);
+    DocId docId = CommitAccess.docId(delta);
     boolean isExact =
         (docId == null || docId.equals(document) || Uuids.of(docId) != null)
             && symbols.isExact(delta.schemaVersionId())
-            && (!(delta instanceof Delta.Lww register) || symbols.isExact(register.fieldName()))
-            && (!(delta instanceof Delta.Counter counter) || symbols.isExact(counter.fieldName()))
+            && (!(delta instanceof Delta.Field field) || symbols.isExact(field.fieldName()))
             && isUsual(commit.signature())
             && isUsual(commit.encryption());
     return isExact && (isLeaf(commit) || areLinksExact(commit));
@@ -106,16 +106,6 @@ public final class BlockEncoder {
       isExact &= isUsual(link.cid()) && symbols.isExact(link.name());
     }
     return isExact;
-  }
-
-  private static @Nullable DocId docId(Delta delta) {
-    if (delta instanceof Delta.Lww register) {
-      return register.docId();
-    }
-    if (delta instanceof Delta.Counter counter) {
-      return counter.docId();
-    }
-    return delta instanceof Delta.Composite composite ? composite.docId() : null;
   }
 
   private static boolean isUsual(@Nullable Cid link) {
@@ -140,20 +130,22 @@ public final class BlockEncoder {
   }
 
   private void commit(Block commit) {
-    Delta delta = commit.delta();
-    if (delta instanceof Delta.Lww register) {
-      header(BlockKind.REGISTER, commit);
-      symbols.write(out, register.fieldName());
-      out.prefixed(register.data());
-    } else if (delta instanceof Delta.Counter counter) {
-      header(BlockKind.COUNTER, commit);
-      symbols.write(out, counter.fieldName());
-      out.varint(counter.nonce()).prefixed(counter.data());
-    } else if (delta instanceof Delta.Composite composite) {
-      header(BlockKind.COMPOSITE, commit);
-      out.varint(composite.status());
-    } else {
-      header(BlockKind.COLLECTION, commit);
+    switch (commit.delta()) {
+      case Delta.Lww register -> {
+        header(BlockKind.REGISTER, commit);
+        symbols.write(out, register.fieldName());
+        out.prefixed(register.data());
+      }
+      case Delta.Counter counter -> {
+        header(BlockKind.COUNTER, commit);
+        symbols.write(out, counter.fieldName());
+        out.varint(counter.nonce()).prefixed(counter.data());
+      }
+      case Delta.Composite composite -> {
+        header(BlockKind.COMPOSITE, commit);
+        out.varint(composite.status());
+      }
+      case Delta.Collection _ -> header(BlockKind.COLLECTION, commit);
     }
     if (isLeaf(commit)) {
       out.varint(0).varint(0);
@@ -177,7 +169,7 @@ public final class BlockEncoder {
   }
 
   private void header(BlockKind kind, Block commit) {
-    DocId docId = docId(commit.delta());
+    DocId docId = CommitAccess.docId(commit.delta());
     boolean isNew = docId != null && !docId.equals(document);
     out.octet(
         kind.ordinal()

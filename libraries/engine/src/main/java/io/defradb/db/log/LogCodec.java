@@ -126,14 +126,16 @@ public final class LogCodec {
   }
 
   static void writeOrigin(ByteSink out, Origin origin, Consumer<String> text) {
-    if (origin instanceof Origin.Remote remote) {
-      out.octet(REMOTE);
-      text.accept(remote.peerId());
-    } else if (origin instanceof Origin.Ingest ingest) {
-      out.octet(INGEST);
-      text.accept(ingest.sink());
-    } else {
-      out.octet(LOCAL);
+    switch (origin) {
+      case Origin.Local _ -> out.octet(LOCAL);
+      case Origin.Remote(String peerId) -> {
+        out.octet(REMOTE);
+        text.accept(peerId);
+      }
+      case Origin.Ingest(String sink) -> {
+        out.octet(INGEST);
+        text.accept(sink);
+      }
     }
   }
 

@@ -61,10 +61,8 @@ public record LogImage(
       SortedMap<String, Bytes> values,
       @Nullable SortedMap<String, Bytes> changed) {
     for (Block block : blocks) {
-      if (block.delta() instanceof Delta.Lww register) {
-        set(register.fieldName(), register.data(), values, changed);
-      } else if (block.delta() instanceof Delta.Counter counter) {
-        set(counter.fieldName(), counter.data(), values, changed);
+      if (block.delta() instanceof Delta.Field field) {
+        set(field.fieldName(), field.data(), values, changed);
       }
     }
   }

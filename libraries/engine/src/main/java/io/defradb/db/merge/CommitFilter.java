@@ -64,8 +64,8 @@ final class CommitFilter {
 
   private Set<Cid> accepted(MergePlan plan) {
     Set<Cid> accepted = acceptedByLater(plan);
-    for (int i = plan.steps().size() - 1; i >= 0; i--) {
-      Cid cid = plan.steps().get(i).cid();
+    for (var step : plan.steps().reversed()) {
+      Cid cid = step.cid();
       PlannedCommit commit = planned(cid);
       if (accepted.contains(cid) || admission.isOwn(commit)) {
         accepted.addAll(parents(commit.block()));

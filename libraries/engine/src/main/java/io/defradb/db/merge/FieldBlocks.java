@@ -39,12 +39,9 @@ record FieldBlocks(MergeContext context, CollectionVersion collection, int short
    * Throws PEER_FAULT unless a block changes the named field of this document by its merge type.
    */
   void requireField(String name, Delta delta) {
-    DocId owner =
-        delta instanceof Delta.Lww lww
-            ? lww.docId()
-            : delta instanceof Delta.Counter counter ? counter.docId() : new DocId("");
-    if (!owner.equals(docId)
-        || !MergeSource.fieldName(delta).equals(name)
+    if (!(delta instanceof Delta.Field field)
+        || !field.docId().equals(docId)
+        || !field.fieldName().equals(name)
         || !context.source().canBeOf(collection, delta)) {
       throw MergeSource.fault("a composite links to a block of another field");
     }

@@ -77,8 +77,8 @@ final class HistoryWalk {
       segment = walk.take(bytesMax);
     }
     while (!segment.isEmpty()) {
-      for (int i = segment.size() - 1; i >= 0; i--) {
-        visitor.accept(segment.remove(i));
+      while (!segment.isEmpty()) {
+        visitor.accept(segment.removeLast());
       }
       if (!higher.isEmpty()) {
         segment = new HistoryWalk(higher.pop(), reader).take(bytesMax);

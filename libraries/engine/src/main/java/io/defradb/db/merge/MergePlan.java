@@ -241,7 +241,7 @@ final class MergePlan {
       isWaiting = true;
       return null; // otherwise a pending history would be traversed again for each new commit
     }
-    if (!(block.delta() instanceof Delta.Collection || block.delta() instanceof Delta.Composite)) {
+    if (block.delta() instanceof Delta.Field) {
       throw MergeSource.fault("expected the commit of a document, not a field's block");
     }
     return block;

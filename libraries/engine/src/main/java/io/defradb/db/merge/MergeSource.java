@@ -261,21 +261,15 @@ final class MergeSource {
   }
 
   static Bytes data(Delta delta) {
-    if (delta instanceof Delta.Lww lww) {
-      return lww.data();
-    }
-    if (delta instanceof Delta.Counter counter) {
-      return counter.data();
+    if (delta instanceof Delta.Field field) {
+      return field.data();
     }
     throw fault("a composite links to a block that is not a field's");
   }
 
   /** Returns the field's name; empty if the delta is not a field's. */
   static String fieldName(Delta delta) {
-    if (delta instanceof Delta.Lww lww) {
-      return lww.fieldName();
-    }
-    return delta instanceof Delta.Counter counter ? counter.fieldName() : "";
+    return delta instanceof Delta.Field field ? field.fieldName() : "";
   }
 
   static DefraException wrongPriority() {

@@ -130,9 +130,7 @@ final class MergeTransactions {
       }
 
       commits += applied.commits();
-      for (int i = applied.left().size() - 1; i >= 0; i--) {
-        left.addFirst(applied.left().get(i));
-      }
+      applied.left().reversed().forEach(left::addFirst);
       if (left.isEmpty()) {
         var all = new MergeOutcome.Applied(commits, List.of(), applied.violations());
         return refusals.isEmpty() ? all : new MergeOutcome.Refused(all, refusals);

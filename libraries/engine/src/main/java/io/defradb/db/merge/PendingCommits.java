@@ -66,16 +66,19 @@ public final class PendingCommits {
 
     /** Stores the outcome of a request, and returns it unless the commit finds no room to wait. */
     MergeOutcome record(Transaction transaction, MergeRequest request, MergeOutcome outcome) {
-      if (outcome instanceof MergeOutcome.Applied applied && applied.isComplete()) {
-        for (PendingCommit.Reason reason : PendingCommit.Reason.values()) {
-          PendingCommitStore.remove(transaction.local(), reason, request.docId(), request.cid());
+      switch (outcome) {
+        case MergeOutcome.Applied applied when applied.isComplete() -> {
+          for (PendingCommit.Reason reason : PendingCommit.Reason.values()) {
+            PendingCommitStore.remove(transaction.local(), reason, request.docId(), request.cid());
+          }
         }
-      } else if (outcome instanceof MergeOutcome.MissingBlocks missing) {
-        store(transaction, request, PendingCommit.Reason.BLOCKS, missing.blocks(), 0);
-      } else if (outcome instanceof MergeOutcome.MissingKeys missing) {
-        return awaitKeys(transaction, request, missing);
-      } else if (outcome instanceof MergeOutcome.Refused) {
-        giveUp(transaction, request);
+        case MergeOutcome.MissingBlocks(var blocks) ->
+            store(transaction, request, PendingCommit.Reason.BLOCKS, blocks, 0);
+        case MergeOutcome.MissingKeys missing -> {
+          return awaitKeys(transaction, request, missing);
+        }
+        case MergeOutcome.Refused _ -> giveUp(transaction, request);
+        case MergeOutcome.Applied _, MergeOutcome.KeyWaitFull _ -> {}
       }
       return outcome;
     }

@@ -40,17 +40,19 @@ record UnappliedFields(MergeContext context, CollectionVersion collection, int s
 
   private static boolean isExact(FieldKind kind, Value value) {
     FieldKind element = kind.element();
-    if (element != null && value instanceof Value.Items items) {
-      return items.values().stream()
-          .allMatch(item -> item.isNull() ? kind.hasNillableElements() : isExact(element, item));
-    }
-    if (value instanceof Value.Int integer && kind != FieldKind.INT) {
-      double shown =
-          kind == FieldKind.FLOAT32 ? (double) (float) integer.value() : (double) integer.value();
-      return new BigDecimal(shown).compareTo(BigDecimal.valueOf(integer.value())) == 0;
-    }
-    return !(value instanceof Value.Float64 number && kind == FieldKind.FLOAT32)
-        || Double.compare((float) number.value(), number.value()) == 0;
+    return switch (value) {
+      case Value.Items(var items) when element != null ->
+          items.stream()
+              .allMatch(
+                  item -> item.isNull() ? kind.hasNillableElements() : isExact(element, item));
+      case Value.Int(long whole) when kind != FieldKind.INT -> {
+        double shown = kind == FieldKind.FLOAT32 ? (double) (float) whole : (double) whole;
+        yield new BigDecimal(shown).compareTo(BigDecimal.valueOf(whole)) == 0;
+      }
+      case Value.Float64(double real) when kind == FieldKind.FLOAT32 ->
+          Double.compare((float) real, real) == 0;
+      default -> true;
+    };
   }
 
   /** Returns the field of a chain if it is not shown. */

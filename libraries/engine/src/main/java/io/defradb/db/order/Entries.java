@@ -37,24 +37,21 @@ final class Entries {
 
   /** Encodes a {@linkplain ValueRange#isSortable sortable} value. */
   static byte[] component(FieldKind kind, Value value) {
-    return switch (value.type()) {
-      case NULL -> new byte[1];
-      case BOOL -> integer(((Value.Bool) value).value() ? 1 : 0);
-      case INT -> {
-        long number = ((Value.Int) value).value();
-        yield kind == FieldKind.INT ? integer(number) : real((double) number);
-      }
-      case FLOAT64 -> real(((Value.Float64) value).value());
-      case FLOAT32 -> real(((Value.Float32) value).value());
-      case TEXT -> {
-        String text = ((Value.Text) value).value();
-        yield switch (kind) {
-          case DATE_TIME -> time(DateTimes.instant(text));
-          case DECIMAL -> text(DecimalStrings.sortKey(text));
-          default -> text(text);
-        };
-      }
-      case LIST, MAP -> throw new IllegalArgumentException("not sortable: " + value.type());
+    return switch (value) {
+      case Value.Null _ -> new byte[1];
+      case Value.Bool(boolean flag) -> integer(flag ? 1 : 0);
+      case Value.Int(long number) ->
+          kind == FieldKind.INT ? integer(number) : real((double) number);
+      case Value.Float64(double number) -> real(number);
+      case Value.Float32(float number) -> real(number);
+      case Value.Text(String text) ->
+          switch (kind) {
+            case DATE_TIME -> time(DateTimes.instant(text));
+            case DECIMAL -> text(DecimalStrings.sortKey(text));
+            default -> text(text);
+          };
+      case Value.Items _, Value.Fields _ ->
+          throw new IllegalArgumentException("not sortable: " + value.type());
     };
   }
 

@@ -19,7 +19,7 @@ record Run(long id, long size, long removals, boolean hasUnsortable) {
   long pages(int level) {
     long count = size;
     for (int i = 0; i <= level; i++) {
-      count = (count + RunPage.ENTRIES - 1) / RunPage.ENTRIES;
+      count = Math.ceilDiv(count, RunPage.ENTRIES);
     }
     return count;
   }

@@ -53,20 +53,18 @@ public final class StoreSlices implements Slices {
 
   /** Returns the ways to find the log entries of a slice. Each way is sufficient. */
   private List<LogOrder.Search> searches(Slice slice) {
-    if (slice instanceof Slice.Sender sender) {
-      return List.of(new LogOrder.Search(LogOrder.ORIGINS, List.of(Tags.of(sender.id()))));
-    }
-    if (slice instanceof Slice.History history) {
-      return List.of(
-          new LogOrder.Search(LogOrder.ORIGINS, List.of(Tags.of(history.docId().text()))));
-    }
-    if (slice instanceof Slice.Moved) {
-      return List.of(new LogOrder.Search(LogOrder.ORIGINS, List.of()));
-    }
-    if (slice instanceof Slice.Amended amended) {
-      return ofCollection(Tags.ofRights(amended.collection().collectionId()));
-    }
-    var partition = (Slice.Partition) slice;
+    return switch (slice) {
+      case Slice.Sender(String id) ->
+          List.of(new LogOrder.Search(LogOrder.ORIGINS, List.of(Tags.of(id))));
+      case Slice.History(var docId) ->
+          List.of(new LogOrder.Search(LogOrder.ORIGINS, List.of(Tags.of(docId.text()))));
+      case Slice.Moved _ -> List.of(new LogOrder.Search(LogOrder.ORIGINS, List.of()));
+      case Slice.Amended(var collection) -> ofCollection(Tags.ofRights(collection.collectionId()));
+      case Slice.Partition partition -> ofPartition(partition);
+    };
+  }
+
+  private List<LogOrder.Search> ofPartition(Slice.Partition partition) {
     CollectionVersion collection = partition.collection();
     List<LogOrder.Search> searches = new ArrayList<>(1);
     partition
@@ -198,30 +196,29 @@ public final class StoreSlices implements Slices {
   /** Returns the ranges with the documents of a slice; empty if no order has them. */
   private Optional<List<RangeUnion.Range>> documents(
       CollectionVersion collection, Slice slice, KeyRange keys) {
-    if (slice instanceof Slice.History) {
-      return Optional.empty();
-    }
-    if (!(slice instanceof Slice.Partition partition)) {
-      byte[] tag = Tags.prefix(sentTag(slice));
-      LogOrder order = LogOrder.ofSentDocuments(transaction.catalog(), collection);
-      return documentOrders
-          .computeIfAbsent(order.id(), any -> sentDocuments(order))
-          .map(lists -> List.of(RangeUnion.Range.ofDocuments(lists, tag, keys)));
-    }
-    List<List<RangeUnion.Range>> options = new ArrayList<>();
-    for (Map.Entry<String, List<Value>> field : partition.required().entrySet()) {
-      valueOrder(collection, field.getKey())
-          .flatMap(order -> withValues(documentsBy(order), field.getValue(), keys))
-          .ifPresent(options::add);
-    }
-    return smallest(options);
+    return switch (slice) {
+      case Slice.History _ -> Optional.empty();
+      case Slice.Moved(_, String field) -> withSentTag(collection, Tags.of(field), keys);
+      case Slice.Sender(String id) -> withSentTag(collection, Tags.of(id), keys);
+      case Slice.Amended _ -> withSentTag(collection, Tags.AMENDED, keys);
+      case Slice.Partition partition -> {
+        List<List<RangeUnion.Range>> options = new ArrayList<>();
+        for (Map.Entry<String, List<Value>> field : partition.required().entrySet()) {
+          valueOrder(collection, field.getKey())
+              .flatMap(order -> withValues(documentsBy(order), field.getValue(), keys))
+              .ifPresent(options::add);
+        }
+        yield smallest(options);
+      }
+    };
   }
 
-  private static int sentTag(Slice slice) {
-    if (slice instanceof Slice.Moved moved) {
-      return Tags.of(moved.field());
-    }
-    return slice instanceof Slice.Sender sender ? Tags.of(sender.id()) : Tags.AMENDED;
+  private Optional<List<RangeUnion.Range>> withSentTag(
+      CollectionVersion collection, int tag, KeyRange keys) {
+    LogOrder order = LogOrder.ofSentDocuments(transaction.catalog(), collection);
+    return documentOrders
+        .computeIfAbsent(order.id(), _ -> sentDocuments(order))
+        .map(lists -> List.of(RangeUnion.Range.ofDocuments(lists, Tags.prefix(tag), keys)));
   }
 
   /** Returns a range for each value; empty if the order is not available. */

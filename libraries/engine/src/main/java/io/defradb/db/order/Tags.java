@@ -21,10 +21,12 @@ final class Tags {
   private Tags() {}
 
   static int of(Value value) {
-    if (value instanceof Value.Int number) {
-      return of(Long.toString(number.value()));
-    }
-    return value instanceof Value.Text text ? of(text.value()) : value.isNull() ? UNSET : UNKNOWN;
+    return switch (value) {
+      case Value.Int(long number) -> of(Long.toString(number));
+      case Value.Text(String text) -> of(text);
+      case Value.Null _ -> UNSET;
+      default -> UNKNOWN;
+    };
   }
 
   /** Returns the tag of a string, such as a peer ID. Java specifies the hash code. */

@@ -204,9 +204,7 @@ public final class Recovery {
             merger.merge(collection, tips.getFirst(), Map.of(), PAGE, AcceptedHistory.RECOVERED);
         if (outcome instanceof MergeOutcome.Applied applied) {
           tips.removeFirst();
-          for (int i = applied.left().size() - 1; i >= 0; i--) {
-            tips.addFirst(applied.left().get(i));
-          }
+          applied.left().reversed().forEach(tips::addFirst);
         } else if (outcome instanceof MergeOutcome.MissingKeys missing) {
           for (Cid cid : missing.keys()) {
             Bytes key = backup.merger().key(cid);

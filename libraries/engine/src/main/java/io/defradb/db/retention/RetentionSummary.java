@@ -65,6 +65,6 @@ public record RetentionSummary(
                 * Eviction.UNIT_BYTES);
     long size = sizes.get(collection);
     double removable = sizes.isStuck(collection) ? 0 : promised * Math.max(0, size - markers);
-    return (int) Math.max(0, Math.min(100, 100 - 100 * (size - removable) / policy.maxBytes()));
+    return (int) Math.clamp(100 - 100 * (size - removable) / policy.maxBytes(), 0, 100);
   }
 }

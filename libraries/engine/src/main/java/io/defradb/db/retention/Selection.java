@@ -230,7 +230,7 @@ final class Selection {
         || (cuts() && tip.height() > EVICTED_HEIGHT_MAX)) {
       defer(entry.seq());
     } else if (matches(docId)) {
-      add(entry, docId, tip, false, size * Math.min(Math.max(1, tip.height() - 1), KEPT_COMMITS));
+      add(entry, docId, tip, false, size * Math.clamp(tip.height() - 1, 1L, KEPT_COMMITS));
     }
   }
 

@@ -46,7 +46,7 @@ public final class SealedValues {
   /** Encrypts a value with a key that is used for nothing else. */
   static Bytes seal(Bytes key, Bytes value) {
     int length = value.length();
-    int step = Math.min(PADDING_STEP_MAX, Math.max(PADDED_MIN, Integer.highestOneBit(length)));
+    int step = Math.clamp(Integer.highestOneBit(length), PADDED_MIN, PADDING_STEP_MAX);
     byte[] padded = Arrays.copyOf(value.unsafeArray(), (length / step + 1) * step);
     padded[length] = END;
     byte[] sealed = AesGcm.seal(key.toArray(), new byte[AesGcm.NONCE_BYTES], MARK, padded);

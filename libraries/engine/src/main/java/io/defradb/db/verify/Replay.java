@@ -109,12 +109,10 @@ public final class Replay {
   }
 
   private void apply(Cid cid, Block block) {
-    if (block.delta() instanceof Delta.Composite composite) {
-      state(collection).applyComposite(cid, block, composite);
-    } else if (block.delta() instanceof Delta.Lww lww) {
-      applyField(cid, block, lww.fieldName(), lww.data());
-    } else if (block.delta() instanceof Delta.Counter counter) {
-      applyField(cid, block, counter.fieldName(), counter.data());
+    switch (block.delta()) {
+      case Delta.Composite composite -> state(collection).applyComposite(cid, block, composite);
+      case Delta.Field field -> applyField(cid, block, field.fieldName(), field.data());
+      case Delta.Collection _ -> {}
     }
   }
 

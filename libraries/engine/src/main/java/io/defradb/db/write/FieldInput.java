@@ -100,12 +100,12 @@ final class FieldInput {
   }
 
   private static void requireFinite(Value value) {
-    switch (value.type()) {
-      case FLOAT64 -> ValueConverter.requireFinite(((Value.Float64) value).value());
-      case FLOAT32 -> ValueConverter.requireFinite(((Value.Float32) value).value());
-      case LIST -> ((Value.Items) value).values().forEach(FieldInput::requireFinite);
-      case MAP -> ((Value.Fields) value).values().values().forEach(FieldInput::requireFinite);
-      case NULL, BOOL, INT, TEXT -> {}
+    switch (value) {
+      case Value.Float64(double real) -> ValueConverter.requireFinite(real);
+      case Value.Float32(float real) -> ValueConverter.requireFinite(real);
+      case Value.Items(var items) -> items.forEach(FieldInput::requireFinite);
+      case Value.Fields(var fields) -> fields.values().forEach(FieldInput::requireFinite);
+      case Value.Null _, Value.Bool _, Value.Int _, Value.Text _ -> {}
     }
   }
 
@@ -126,16 +126,14 @@ final class FieldInput {
   }
 
   private static void checkSize(CollectionField field, Value value) {
-    boolean isWrong =
-        field.sizeRequired() > 0
-            && value instanceof Value.Items items
-            && items.values().size() != field.sizeRequired();
-    if (isWrong) {
+    if (field.sizeRequired() > 0
+        && value instanceof Value.Items(var items)
+        && items.size() != field.sizeRequired()) {
       throw new DefraException(
           ErrorCode.INVALID_VALUE,
           "array size mismatch",
           "Actual",
-          ((Value.Items) value).values().size(),
+          items.size(),
           "Expected",
           field.sizeRequired());
     }

@@ -180,7 +180,7 @@ final class AccountCodec {
   }
 
   private static long count(Fields fields, String key) {
-    return fields.has(key) ? Math.max(0, Math.min(fields.number(key), COUNT_MAX)) : 0;
+    return fields.has(key) ? Math.clamp(fields.number(key), 0L, COUNT_MAX) : 0;
   }
 
   private static List<String> labels(Fields fields, String key, int max) {

@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -330,8 +331,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
   /** Returns the attempt to join, unless it has succeeded. */
   Optional<Joining> unfinishedJoin() {
     return Optional.ofNullable(joining)
-        .filter(attempt ->
-            !attempt.admitted().isDone() || attempt.admitted().isCompletedExceptionally());
+        .filter(attempt -> attempt.admitted().state() != Future.State.SUCCESS);
   }
 
   /** See {@link Fleet#acknowledge}. */

@@ -207,7 +207,7 @@ record Strandings(FleetMember member, FleetState state, Duration reportWait) {
     waiting.removeIf(peer -> hasDelivered(peer, asked));
     while (!waiting.isEmpty() && System.nanoTime() - deadline < 0) {
       try {
-        Thread.sleep(POLL.toMillis());
+        Thread.sleep(POLL);
       } catch (InterruptedException stop) {
         Thread.currentThread().interrupt();
         break;

@@ -80,24 +80,21 @@ public final class Fields {
   }
 
   private static void write(CborWriter out, Object value) {
-    if (value instanceof Fields fields) {
-      out.mapHeader(fields.values.size());
-      fields.values.forEach((key, item) -> write(out.text(key), item));
-    } else if (value instanceof List<?> items) {
-      out.arrayHeader(items.size());
-      items.forEach(item -> write(out, item));
-    } else if (value instanceof String text) {
-      out.text(text);
-    } else if (value instanceof Boolean isSet) {
-      out.bool(isSet);
-    } else if (value instanceof Bytes bytes) {
-      out.bytes(bytes);
-    } else if (value instanceof PeerId peer) {
-      out.bytes(peer.bytes());
-    } else if (value instanceof Instant time) {
-      out.integer(time.getEpochSecond());
-    } else {
-      out.integer(((Number) value).longValue());
+    switch (value) {
+      case Fields fields -> {
+        out.mapHeader(fields.values.size());
+        fields.values.forEach((key, item) -> write(out.text(key), item));
+      }
+      case List<?> items -> {
+        out.arrayHeader(items.size());
+        items.forEach(item -> write(out, item));
+      }
+      case String text -> out.text(text);
+      case Boolean isSet -> out.bool(isSet);
+      case Bytes bytes -> out.bytes(bytes);
+      case PeerId peer -> out.bytes(peer.bytes());
+      case Instant time -> out.integer(time.getEpochSecond());
+      default -> out.integer(((Number) value).longValue());
     }
   }
 

@@ -146,17 +146,15 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements Link {
 
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
-    if (event instanceof SslHandshakeCompletionEvent completion) {
-      if (completion.isSuccess()) {
-        authenticate();
-      } else {
-        end(failed(completion.cause()));
+    switch (event) {
+      case SslHandshakeCompletionEvent completion when completion.isSuccess() -> authenticate();
+      case SslHandshakeCompletionEvent completion -> end(failed(completion.cause()));
+      case QuicConnectionCloseEvent close -> end(closedByPeer(close));
+      case QuicPathEvent.PeerMigrated moved -> {
+        remote = address(moved.remote());
+        movedListener.run();
       }
-    } else if (event instanceof QuicConnectionCloseEvent close) {
-      end(closedByPeer(close));
-    } else if (event instanceof QuicPathEvent.PeerMigrated moved) {
-      remote = address(moved.remote());
-      movedListener.run();
+      default -> {}
     }
   }
 

@@ -221,13 +221,11 @@ final class QuicSockets {
   }
 
   private static String reason(Throwable cause) {
-    if (cause instanceof PortUnreachableException) {
-      return "no program listens on this UDP port";
-    }
-    if (cause instanceof ConnectTimeoutException) {
-      return "no response, perhaps because a firewall blocks UDP";
-    }
-    return String.valueOf(cause.getMessage());
+    return switch (cause) {
+      case PortUnreachableException _ -> "no program listens on this UDP port";
+      case ConnectTimeoutException _ -> "no response, perhaps because a firewall blocks UDP";
+      default -> String.valueOf(cause.getMessage());
+    };
   }
 
   /**

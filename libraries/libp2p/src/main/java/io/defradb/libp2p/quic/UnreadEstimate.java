@@ -42,6 +42,6 @@ final class UnreadEstimate {
   boolean update(long received, long passedOn, OptionalLong begin) {
     rest = received - received / BYTES_PER_OVERHEAD - passedOn;
     long unread = rest - begin.orElse(rest);
-    return buffered.setExternal((int) Math.max(0, Math.min(unread, WINDOW_BYTES_MAX)));
+    return buffered.setExternal(Math.clamp(unread, 0, WINDOW_BYTES_MAX));
   }
 }

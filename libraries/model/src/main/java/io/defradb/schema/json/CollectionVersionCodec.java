@@ -128,15 +128,12 @@ public final class CollectionVersionCodec {
   }
 
   private static JsonNode source(CollectionVersion.Source source) {
-    ObjectNode tree = JSON.objectNode();
-    if (source instanceof CollectionVersion.Source.Collection collection) {
-      tree.put("collection", collection.sourceCollectionId());
-      tree.put("transform", collection.transformJson());
-    } else if (source instanceof CollectionVersion.Source.Query query) {
-      tree.put("query", query.queryJson());
-      tree.put("transform", query.transformJson());
-    }
-    return tree;
+    return switch (source) {
+      case CollectionVersion.Source.Collection(String id, var transform) ->
+          JSON.objectNode().put("collection", id).put("transform", transform);
+      case CollectionVersion.Source.Query(String query, var transform) ->
+          JSON.objectNode().put("query", query).put("transform", transform);
+    };
   }
 
   private static CollectionVersion.Source source(JsonNode tree) {

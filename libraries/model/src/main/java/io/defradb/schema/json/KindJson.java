@@ -16,20 +16,16 @@ public final class KindJson {
   private KindJson() {}
 
   public static JsonNode write(SchemaFieldKind kind) {
-    if (kind instanceof SchemaFieldKind.Scalar scalar) {
-      return JSON.numberNode(scalar.kind().number());
-    }
-    if (kind instanceof SchemaFieldKind.Named named) {
-      return JSON.objectNode().put("Name", named.name()).put("Array", named.isArray());
-    }
-    if (kind instanceof SchemaFieldKind.CollectionRef ref) {
-      return JSON.objectNode().put("Array", ref.isArray()).put("Root", ref.root());
-    }
-    if (kind instanceof SchemaFieldKind.Unknown unknown) {
-      return JSON.numberNode(unknown.number());
-    }
-    SchemaFieldKind.SelfRef self = (SchemaFieldKind.SelfRef) kind;
-    return JSON.objectNode().put("RelativeID", self.relativeId()).put("Array", self.isArray());
+    return switch (kind) {
+      case SchemaFieldKind.Scalar scalar -> JSON.numberNode(scalar.kind().number());
+      case SchemaFieldKind.Unknown(int number) -> JSON.numberNode(number);
+      case SchemaFieldKind.Named(String name, boolean isArray) ->
+          JSON.objectNode().put("Name", name).put("Array", isArray);
+      case SchemaFieldKind.CollectionRef(String root, boolean isArray) ->
+          JSON.objectNode().put("Array", isArray).put("Root", root);
+      case SchemaFieldKind.SelfRef(String relativeId, boolean isArray) ->
+          JSON.objectNode().put("RelativeID", relativeId).put("Array", isArray);
+    };
   }
 
   /** Parses the output of {@link #write}; throws CORRUPT for anything else. */

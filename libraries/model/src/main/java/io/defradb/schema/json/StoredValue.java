@@ -20,21 +20,18 @@ final class StoredValue {
 
   static JsonNode write(Value value) {
     ArrayNode pair = JSON.arrayNode().add(value.type().name());
-    return switch (value.type()) {
-      case NULL -> pair;
-      case BOOL -> pair.add(((Value.Bool) value).value());
-      case INT -> pair.add(((Value.Int) value).value());
-      case FLOAT64 -> pair.add(Double.doubleToRawLongBits(((Value.Float64) value).value()));
-      case FLOAT32 -> pair.add(Float.floatToRawIntBits(((Value.Float32) value).value()));
-      case TEXT -> pair.add(((Value.Text) value).value());
-      case LIST -> {
-        ArrayNode items = pair.addArray();
-        ((Value.Items) value).values().forEach(item -> items.add(write(item)));
-        yield pair;
-      }
-      case MAP -> {
-        ObjectNode fields = pair.addObject();
-        ((Value.Fields) value).values().forEach((key, item) -> fields.set(key, write(item)));
+    return switch (value) {
+      case Value.Null _ -> pair;
+      case Value.Bool(boolean flag) -> pair.add(flag);
+      case Value.Int(long whole) -> pair.add(whole);
+      case Value.Float64(double real) -> pair.add(Double.doubleToRawLongBits(real));
+      case Value.Float32(float real) -> pair.add(Float.floatToRawIntBits(real));
+      case Value.Text(String text) -> pair.add(text);
+      case Value.Items(var items) ->
+          pair.add(JSON.arrayNode().addAll(items.stream().map(StoredValue::write).toList()));
+      case Value.Fields(var fields) -> {
+        ObjectNode object = pair.addObject();
+        fields.forEach((key, item) -> object.set(key, write(item)));
         yield pair;
       }
     };

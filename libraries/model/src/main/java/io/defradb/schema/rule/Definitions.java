@@ -65,19 +65,17 @@ final class Definitions {
 
   /** Returns the definition that a relation of {@code host} refers to; null if there is none. */
   @Nullable Definition target(Definition host, SchemaFieldKind kind) {
-    if (kind instanceof SchemaFieldKind.Named named) {
-      return firstByName.get(named.name());
-    }
-    if (kind instanceof SchemaFieldKind.CollectionRef ref) {
-      return byRoot.get(ref.root());
-    }
-    if (kind instanceof SchemaFieldKind.SelfRef self) {
-      String root = host.schema().root();
-      int dash = root.indexOf('-');
-      String set = dash < 0 ? root : root.substring(0, dash);
-      return self.relativeId().isEmpty() ? host : byRoot.get(set + "-" + self.relativeId());
-    }
-    return null;
+    return switch (kind) {
+      case SchemaFieldKind.Named named -> firstByName.get(named.name());
+      case SchemaFieldKind.CollectionRef ref -> byRoot.get(ref.root());
+      case SchemaFieldKind.SelfRef(String relativeId, _) -> {
+        String root = host.schema().root();
+        int dash = root.indexOf('-');
+        String set = dash < 0 ? root : root.substring(0, dash);
+        yield relativeId.isEmpty() ? host : byRoot.get(set + "-" + relativeId);
+      }
+      case SchemaFieldKind.Scalar _, SchemaFieldKind.Unknown _ -> null;
+    };
   }
 
   /** Returns whether a field of {@code from} is a relation to {@code to}. */

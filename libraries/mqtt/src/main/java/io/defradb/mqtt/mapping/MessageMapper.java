@@ -121,29 +121,32 @@ public final class MessageMapper {
 
   private static MqttIntake.Preview preview(Reading reading) {
     TopicRule rule = reading.rule();
-    if (reading instanceof Reading.Values found) {
-      Map<String, Value> all = new TreeMap<>(found.values());
-      all.putAll(found.key());
-      return new MqttIntake.Preview(
-          rule.topic(),
-          rule.collection(),
-          MqttIntake.Count.STORED,
-          Reading.json(all).toUtf8(),
-          lacking(rule, found.missing()));
-    }
-    if (reading instanceof Reading.Unfit unfit) {
-      return new MqttIntake.Preview(
-          rule.topic(), rule.collection(), MqttIntake.Count.REJECTED, "", unfit.reason());
-    }
-    String lacking = lacking(rule, ((Reading.Empty) reading).missing());
-    return new MqttIntake.Preview(
-        rule.topic(),
-        rule.collection(),
-        MqttIntake.Count.IGNORED,
-        "",
-        rule.collection().isEmpty()
-            ? "the rule ignores the topic"
-            : lacking.isEmpty() ? "the payload has no value" : lacking);
+    return switch (reading) {
+      case Reading.Values found -> {
+        Map<String, Value> all = new TreeMap<>(found.values());
+        all.putAll(found.key());
+        yield new MqttIntake.Preview(
+            rule.topic(),
+            rule.collection(),
+            MqttIntake.Count.STORED,
+            Reading.json(all).toUtf8(),
+            lacking(rule, found.missing()));
+      }
+      case Reading.Unfit(_, String reason) ->
+          new MqttIntake.Preview(
+              rule.topic(), rule.collection(), MqttIntake.Count.REJECTED, "", reason);
+      case Reading.Empty(_, var missing) -> {
+        String lacking = lacking(rule, missing);
+        yield new MqttIntake.Preview(
+            rule.topic(),
+            rule.collection(),
+            MqttIntake.Count.IGNORED,
+            "",
+            rule.collection().isEmpty()
+                ? "the rule ignores the topic"
+                : lacking.isEmpty() ? "the payload has no value" : lacking);
+      }
+    };
   }
 
   private static String lacking(TopicRule rule, Set<String> fields) {

@@ -6,7 +6,6 @@ import io.defradb.objects.spi.DocumentStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -49,42 +48,41 @@ record Condition<T>(
 
   private static <T> Condition<T> of(
       ObjectLoader<T> loader, Filter<T> filter, @Nullable DocumentStore store) {
-    if (filter instanceof Filter.And<T> and) {
-      return of(loader, and.left(), store)
-          .join(filter, "_and", Predicate::and, of(loader, and.right(), store));
-    }
-    if (filter instanceof Filter.Or<T> or) {
-      return of(loader, or.left(), store)
-          .join(filter, "_or", Predicate::or, of(loader, or.right(), store));
-    }
-    if (filter instanceof Filter.Not<T> not) {
-      Condition<T> inner = of(loader, not.filter(), store);
-      return new Condition<>(
-          filter,
-          inner.java.negate(),
-          inner.graphql == null ? null : Map.of("_not", inner.graphql),
-          inner.fields,
-          inner.isUnresolved);
-    }
-    Optional<Condition<T>> relational = new RelationCondition<>(loader, filter, store).compile();
-    if (relational.isPresent()) {
-      return relational.get();
-    }
-    if (filter instanceof Filter.Comparison<T> comparison) {
-      MappedField field = loader.mapping.field(comparison.property());
-      var test = new FieldComparison(field, comparison.operator(), comparison.operands());
-      return new Condition<>(
-          filter,
-          it -> test.test(JavaComparison.unwrap(comparison.property().get(it.object()))),
-          test.toGraphql(),
-          List.of(field),
-          false);
-    }
+    return switch (filter) {
+      case Filter.And<T>(var left, var right) ->
+          of(loader, left, store).join(filter, "_and", Predicate::and, of(loader, right, store));
+      case Filter.Or<T>(var left, var right) ->
+          of(loader, left, store).join(filter, "_or", Predicate::or, of(loader, right, store));
+      case Filter.Not<T>(var negated) -> {
+        Condition<T> inner = of(loader, negated, store);
+        yield new Condition<>(
+            filter,
+            inner.java.negate(),
+            inner.graphql == null ? null : Map.of("_not", inner.graphql),
+            inner.fields,
+            inner.isUnresolved);
+      }
+      case Filter.Comparison<T> comparison ->
+          new RelationCondition<>(loader, filter, store)
+              .compile()
+              .orElseGet(() -> ofField(loader, comparison));
+      case Filter.Matching<T>(var predicate) ->
+          new RelationCondition<>(loader, filter, store)
+              .compile()
+              .orElseGet(() ->
+                  new Condition<>(
+                      filter, it -> predicate.test(it.object()), null, List.of(), false));
+    };
+  }
+
+  private static <T> Condition<T> ofField(ObjectLoader<T> loader, Filter.Comparison<T> comparison) {
+    MappedField field = loader.mapping.field(comparison.property());
+    var test = new FieldComparison(field, comparison.operator(), comparison.operands());
     return new Condition<>(
-        filter,
-        it -> ((Filter.Matching<T>) filter).predicate().test(it.object()),
-        null,
-        List.of(),
+        comparison,
+        it -> test.test(JavaComparison.unwrap(comparison.property().get(it.object()))),
+        test.toGraphql(),
+        List.of(field),
         false);
   }
 

@@ -56,7 +56,7 @@ abstract class FeedWatch implements Watch {
           if (delayMillis == 0 && !reader.isClosed()) {
             report(failure);
           }
-          delayMillis = Math.min(Math.max(2 * delayMillis, DELAY_MILLIS_MIN), DELAY_MILLIS_MAX);
+          delayMillis = Math.clamp(2 * delayMillis, DELAY_MILLIS_MIN, DELAY_MILLIS_MAX);
         }
       }
     } catch (InterruptedException stopped) {

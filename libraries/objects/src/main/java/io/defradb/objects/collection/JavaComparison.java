@@ -44,16 +44,13 @@ final class JavaComparison {
     if (left == null || right == null) {
       return Boolean.compare(left != null, right != null);
     }
-    if (left instanceof Number) {
-      return new BigDecimal(left.toString()).compareTo(new BigDecimal(right.toString()));
-    }
-    if (hasSeveralForms(left)) {
-      return Instant.from((TemporalAccessor) left)
-          .compareTo(Instant.from((TemporalAccessor) right));
-    }
-    return left instanceof String text
-        ? Utf8Order.INSTANCE.compare(text, (String) right)
-        : ((Comparable<Object>) left).compareTo(right);
+    return switch (left) {
+      case Number _ -> new BigDecimal(left.toString()).compareTo(new BigDecimal(right.toString()));
+      case TemporalAccessor time when hasSeveralForms(time) ->
+          Instant.from(time).compareTo(Instant.from((TemporalAccessor) right));
+      case String text -> Utf8Order.INSTANCE.compare(text, (String) right);
+      default -> ((Comparable<Object>) left).compareTo(right);
+    };
   }
 
   static void requireOrder(MappedField field) {

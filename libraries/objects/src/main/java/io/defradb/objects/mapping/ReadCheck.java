@@ -92,21 +92,20 @@ public final class ReadCheck<T> {
     if (stored.equals(read)) {
       return false;
     }
-    if (stored instanceof Value.Fields all && read instanceof Value.Fields known) {
-      return known.values().entrySet().stream()
-          .anyMatch(
-              it -> differs(all.values().getOrDefault(it.getKey(), Value.NULL), it.getValue()));
-    }
-    if (stored instanceof Value.Items all && read instanceof Value.Items known) {
-      return hasChangedElement(all.values(), known.values());
-    }
-    if (stored instanceof Value.Text one && read instanceof Value.Text other) {
-      return TIME.matcher(one.value()).lookingAt()
-          && TIME.matcher(other.value()).lookingAt()
-          && !isSameTime(one.value(), other.value());
-    }
-    return ValueConverter.input(stored) instanceof Number
-        && ValueConverter.input(read) instanceof Number;
+    return switch (stored) {
+      case Value.Fields(var all) when read instanceof Value.Fields(var known) ->
+          known.entrySet().stream()
+              .anyMatch(it -> differs(all.getOrDefault(it.getKey(), Value.NULL), it.getValue()));
+      case Value.Items(var all) when read instanceof Value.Items(var known) ->
+          hasChangedElement(all, known);
+      case Value.Text(String one) when read instanceof Value.Text(String other) ->
+          TIME.matcher(one).lookingAt()
+              && TIME.matcher(other).lookingAt()
+              && !isSameTime(one, other);
+      default ->
+          ValueConverter.input(stored) instanceof Number
+              && ValueConverter.input(read) instanceof Number;
+    };
   }
 
   /** Also searches the other places, because a set reorders its elements. */

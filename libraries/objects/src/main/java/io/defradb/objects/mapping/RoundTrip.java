@@ -77,26 +77,23 @@ final class RoundTrip {
               ? "null would be read as a default value; set a value, or remove the default"
               : "the value would be read as null; add a setter or a constructor parameter");
     }
-    if (saved instanceof Optional<?> one && read instanceof Optional<?> other) {
-      return find(one.orElse(null), other.orElse(null), outer);
-    }
-    if (saved instanceof Map<?, ?> one && read instanceof Map<?, ?> other) {
-      return inMaps(one, other, outer);
-    }
-    if (saved instanceof Collection<?> one
-        && read instanceof Collection<?> other
-        && (saved instanceof Set) == (read instanceof Set)) {
-      return inElements(one, other, outer);
-    }
-    if (saved instanceof Object[] one && read instanceof Object[] other) {
-      return inElements(Arrays.asList(one), Arrays.asList(other), outer);
-    }
-    if (saved instanceof JsonNode && read instanceof JsonNode) {
-      return null; // the conversion of values has checked its numbers
-    }
-    return declaredClass(saved) == declaredClass(read)
-        ? inObjects(saved, read, outer)
-        : inClasses(saved, read);
+    return switch (saved) {
+      case Optional<?> one when read instanceof Optional<?> other ->
+          find(one.orElse(null), other.orElse(null), outer);
+      case Map<?, ?> one when read instanceof Map<?, ?> other -> inMaps(one, other, outer);
+      case Collection<?> one
+          when read instanceof Collection<?> other
+              && (one instanceof Set) == (other instanceof Set) ->
+          inElements(one, other, outer);
+      case Object[] one when read instanceof Object[] other ->
+          inElements(Arrays.asList(one), Arrays.asList(other), outer);
+      // The conversion of values has checked its numbers.
+      case JsonNode _ when read instanceof JsonNode -> null;
+      default ->
+          declaredClass(saved) == declaredClass(read)
+              ? inObjects(saved, read, outer)
+              : inClasses(saved, read);
+    };
   }
 
   private static boolean isAbsent(@Nullable Object value) {

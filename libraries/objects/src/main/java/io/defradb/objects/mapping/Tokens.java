@@ -58,23 +58,23 @@ final class Tokens {
   }
 
   static void write(JsonGenerator tokens, FieldKind kind, Value value) throws IOException {
-    switch (value.type()) {
-      case NULL -> tokens.writeNull();
-      case BOOL -> tokens.writeBoolean(((Value.Bool) value).value());
-      case INT -> tokens.writeNumber(((Value.Int) value).value());
-      case FLOAT32 -> tokens.writeNumber(((Value.Float32) value).value());
-      case FLOAT64 -> writeFloat(tokens, kind, ((Value.Float64) value).value());
-      case TEXT -> writeText(tokens, kind, ((Value.Text) value).value());
-      case LIST -> {
+    switch (value) {
+      case Value.Null _ -> tokens.writeNull();
+      case Value.Bool(boolean flag) -> tokens.writeBoolean(flag);
+      case Value.Int(long whole) -> tokens.writeNumber(whole);
+      case Value.Float32(float real) -> tokens.writeNumber(real);
+      case Value.Float64(double real) -> writeFloat(tokens, kind, real);
+      case Value.Text(String text) -> writeText(tokens, kind, text);
+      case Value.Items(var items) -> {
         tokens.writeStartArray();
-        for (Value element : ((Value.Items) value).values()) {
+        for (Value element : items) {
           write(tokens, kind, element);
         }
         tokens.writeEndArray();
       }
-      case MAP -> {
+      case Value.Fields(var fields) -> {
         tokens.writeStartObject();
-        for (Map.Entry<String, Value> field : ((Value.Fields) value).values().entrySet()) {
+        for (Map.Entry<String, Value> field : fields.entrySet()) {
           tokens.writeFieldName(field.getKey());
           write(tokens, kind, field.getValue());
         }

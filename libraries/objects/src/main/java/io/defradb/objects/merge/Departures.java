@@ -31,13 +31,11 @@ final class Departures {
       known
           .values()
           .forEach((name, part) -> addParts(all.values().getOrDefault(name, Value.NULL), part));
-    } else if (stored instanceof Value.Items all && seen instanceof Value.Items known) {
+    } else if (stored instanceof Value.Items(var all) && seen instanceof Value.Items(var known)) {
       Map<Value, Value> elements = new HashMap<>();
-      all.values().forEach(it -> ElementMatch.id(it).ifPresent(id -> elements.putIfAbsent(id, it)));
-      known
-          .values()
-          .forEach(it ->
-              ElementMatch.id(it).map(elements::get).ifPresent(source -> addParts(source, it)));
+      all.forEach(it -> ElementMatch.id(it).ifPresent(id -> elements.putIfAbsent(id, it)));
+      known.forEach(
+          it -> ElementMatch.id(it).map(elements::get).ifPresent(source -> addParts(source, it)));
     }
   }
 

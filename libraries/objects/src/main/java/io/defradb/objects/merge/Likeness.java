@@ -10,14 +10,13 @@ import java.util.Map;
 record Likeness(int same, int different) {
   static Likeness of(Value left, Value right) {
     var sum = new Likeness(0, 0);
-    if (left instanceof Value.Fields one && right instanceof Value.Fields other) {
-      for (Map.Entry<String, Value> field : one.values().entrySet()) {
-        sum =
-            sum.plus(of(field.getValue(), other.values().getOrDefault(field.getKey(), Value.NULL)));
+    if (left instanceof Value.Fields(var one) && right instanceof Value.Fields(var other)) {
+      for (Map.Entry<String, Value> field : one.entrySet()) {
+        sum = sum.plus(of(field.getValue(), other.getOrDefault(field.getKey(), Value.NULL)));
       }
-    } else if (left instanceof Value.Items one && right instanceof Value.Items other) {
-      for (int i = 0; i < Math.min(one.values().size(), other.values().size()); i++) {
-        sum = sum.plus(of(one.values().get(i), other.values().get(i)));
+    } else if (left instanceof Value.Items(var one) && right instanceof Value.Items(var other)) {
+      for (int i = 0; i < Math.min(one.size(), other.size()); i++) {
+        sum = sum.plus(of(one.get(i), other.get(i)));
       }
     } else if (!left.isNull() && !right.isNull()) {
       return left.equals(right) ? new Likeness(1, 0) : new Likeness(0, 1);

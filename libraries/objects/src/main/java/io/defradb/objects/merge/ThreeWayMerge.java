@@ -58,19 +58,16 @@ public final class ThreeWayMerge {
     if (winner.equals(ancestor)) {
       return loser;
     }
-    if (winner instanceof Value.Fields won
-        && loser instanceof Value.Fields lost
+    if (winner instanceof Value.Fields(var won)
+        && loser instanceof Value.Fields(var lost)
         && !ElementMatch.areDistinct(winner, loser, TYPE_PROPERTIES)) {
-      return ofObjects(
-          ancestor instanceof Value.Fields base ? base.values() : Map.of(),
-          won.values(),
-          lost.values());
+      return ofObjects(ancestor instanceof Value.Fields(var base) ? base : Map.of(), won, lost);
     }
-    List<Value> elements = ancestor instanceof Value.Items base ? base.values() : List.of();
-    if (winner instanceof Value.Items won
-        && loser instanceof Value.Items lost
-        && !areVectors(elements, won.values(), lost.values())) {
-      return ofLists(elements, won.values(), lost.values());
+    List<Value> elements = ancestor instanceof Value.Items(var base) ? base : List.of();
+    if (winner instanceof Value.Items(var won)
+        && loser instanceof Value.Items(var lost)
+        && !areVectors(elements, won, lost)) {
+      return ofLists(elements, won, lost);
     }
     hasDropped = true;
     return winner;

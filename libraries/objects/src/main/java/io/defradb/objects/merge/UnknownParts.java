@@ -170,10 +170,11 @@ public final class UnknownParts {
       moved.add(value);
       return stored;
     }
-    if (value instanceof Value.Items list) {
-      return new Value.Items(list.values().stream().map(this::arrive).toList());
-    }
-    return value instanceof Value.Fields object ? arriveChanged(object) : value;
+    return switch (value) {
+      case Value.Items(var items) -> new Value.Items(items.stream().map(this::arrive).toList());
+      case Value.Fields object -> arriveChanged(object);
+      default -> value;
+    };
   }
 
   /** Finds the origin of an object by its ID, or else the origins of its parts. */
@@ -372,16 +373,15 @@ public final class UnknownParts {
    * lacks.
    */
   private static boolean isPartOf(Value seen, Value stored) {
-    if (seen instanceof Value.Fields known && stored instanceof Value.Fields all) {
-      return known.values().entrySet().stream()
-          .allMatch(
-              it -> isPartOf(it.getValue(), all.values().getOrDefault(it.getKey(), it.getValue())));
-    }
-    if (seen instanceof Value.Items known && stored instanceof Value.Items all) {
-      return known.values().size() == all.values().size()
-          && Likeness.of(seen, stored).different() == 0;
-    }
-    return seen.equals(stored);
+    return switch (seen) {
+      case Value.Fields(var known) when stored instanceof Value.Fields(var all) ->
+          known.entrySet().stream()
+              .allMatch(
+                  it -> isPartOf(it.getValue(), all.getOrDefault(it.getKey(), it.getValue())));
+      case Value.Items(var known) when stored instanceof Value.Items(var all) ->
+          known.size() == all.size() && Likeness.of(seen, stored).different() == 0;
+      default -> seen.equals(stored);
+    };
   }
 
   private static boolean hasUnknown(Value stored, Value seen) {

@@ -58,7 +58,7 @@ final class QueryJson {
   }
 
   private void select(Node.Field field, List<Node> children, ObjectNode node) {
-    if (!value(field.argument("bucket")).isNull()) { // peers and earlier releases would ignore it
+    if (!value(field.argument("bucket")).isNull()) { // peers would ignore it
       throw new DefraException(
           ErrorCode.INVALID_REQUEST,
           "the query of a view cannot have a bucket: use it in the query that reads the view");

@@ -3,6 +3,7 @@ package io.defradb.query.operator;
 import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
 import io.defradb.dag.SealedBlocks;
+import io.defradb.db.CommitAccess;
 import io.defradb.document.FieldKind;
 import io.defradb.document.JsonWriter;
 import io.defradb.document.Value;
@@ -70,28 +71,19 @@ final class CommitRow extends Row {
   /** Returns the field name: {@code _C} for a composite commit, null for a collection's. */
   static @Nullable String fieldName(Delta delta) {
     return switch (delta) {
-      case Delta.Lww lww -> lww.fieldName();
-      case Delta.Counter counter -> counter.fieldName();
+      case Delta.Field field -> field.fieldName();
       case Delta.Composite _ -> COMPOSITE;
       case Delta.Collection _ -> null;
     };
   }
 
   static @Nullable String docIdText(Delta delta) {
-    return switch (delta) {
-      case Delta.Lww lww -> lww.docId().text();
-      case Delta.Counter counter -> counter.docId().text();
-      case Delta.Composite composite -> composite.docId().text();
-      case Delta.Collection _ -> null;
-    };
+    var docId = CommitAccess.docId(delta);
+    return docId == null ? null : docId.text();
   }
 
   private static @Nullable Bytes data(Delta delta) {
-    return switch (delta) {
-      case Delta.Lww lww -> lww.data();
-      case Delta.Counter counter -> counter.data();
-      case Delta.Composite _, Delta.Collection _ -> null;
-    };
+    return delta instanceof Delta.Field field ? field.data() : null;
   }
 
   static @Nullable String base64(@Nullable Bytes bytes) {

@@ -15,7 +15,6 @@ import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.DocumentIdentity;
 import io.defradb.schema.IndexDescription;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -98,8 +97,7 @@ final class IndexReader {
   private List<Entry> selected(boolean isBackwards) {
     List<Entry> entries = context.entries(this);
     if (isBackwards && listed().isEmpty()) {
-      entries = new ArrayList<>(entries);
-      Collections.reverse(entries);
+      entries = entries.reversed();
     }
     List<Entry> selected = new ArrayList<>();
     for (List<IndexCondition> range : ranges()) {

@@ -321,9 +321,7 @@ final class StepBuilder {
   private static Step computed(
       Step rows, List<Selection> selections, Function<Aggregate, Predicate<StoredDocument>> tests) {
     Step computed = rows;
-    List<Aggregate> aggregates = Aggregates.of(selections);
-    for (int i = aggregates.size() - 1; i >= 0; i--) {
-      Aggregate aggregate = aggregates.get(i);
+    for (Aggregate aggregate : Aggregates.of(selections).reversed()) {
       computed =
           new UnaryStep(
               Aggregates.nodeName(aggregate.function()),

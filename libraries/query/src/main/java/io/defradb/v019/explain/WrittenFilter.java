@@ -133,8 +133,8 @@ final class WrittenFilter implements Filter.Fold<WrittenFilter.Written> {
   /** Returns the condition inside one object for each key of the path. */
   private static Value below(List<String> path, Condition condition) {
     Value value = of(condition);
-    for (int i = path.size() - 1; i >= 0; i--) {
-      value = ExplainJsonBuilder.of(path.get(i), value);
+    for (String name : path.reversed()) {
+      value = ExplainJsonBuilder.of(name, value);
     }
     return value;
   }

@@ -168,9 +168,9 @@ final class RocksDbOptions implements AutoCloseable {
   /** Closes the objects in reverse order of creation. */
   @Override
   public void close() {
-    for (int i = owned.size() - 1; i >= 0; i--) {
+    for (AutoCloseable object : owned.reversed()) {
       try {
-        owned.get(i).close();
+        object.close();
       } catch (Exception e) {
         throw new IllegalStateException("native objects close without exceptions", e);
       }

@@ -68,7 +68,7 @@ final class SinkRun {
         throw new QuickstartException(
             "The sink has stored " + samples.last() + " of " + goal + " records in time");
       }
-      Thread.sleep(POLL.toMillis());
+      Thread.sleep(POLL);
       long last = samples.last();
       samples.add(progress.stored() - before);
       if (samples.last() > last) {

@@ -73,7 +73,7 @@ final class SourceRun {
       if (System.nanoTime() > end) {
         throw new QuickstartException("The source's offsets cannot be set");
       }
-      Thread.sleep(POLL.toMillis());
+      Thread.sleep(POLL);
     }
   }
 
@@ -93,7 +93,7 @@ final class SourceRun {
         throw new QuickstartException(
             connector + " has sent " + samples.last() + " of " + goal + " events in time");
       }
-      Thread.sleep(POLL.toMillis());
+      Thread.sleep(POLL);
       long last = samples.last();
       samples.add(events.end() - before);
       if (samples.last() > last) {

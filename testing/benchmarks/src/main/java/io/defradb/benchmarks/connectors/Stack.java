@@ -62,7 +62,7 @@ final class Stack implements AutoCloseable {
       if (System.nanoTime() > end) {
         throw new QuickstartException(connector + " has not started in time");
       }
-      Thread.sleep(POLL.toMillis());
+      Thread.sleep(POLL);
     }
   }
 

@@ -76,7 +76,7 @@ public final class TopicScale {
   private void measure(String mode) throws Exception {
     awaitVersion(0);
     long cpu = cpuNanos();
-    Thread.sleep(IDLE.toMillis());
+    Thread.sleep(IDLE);
     double idleCpu = (double) (cpuNanos() - cpu) / IDLE.toNanos() / nodes.size();
     System.gc();
     var memory = ManagementFactory.getMemoryMXBean();

@@ -85,7 +85,7 @@ public final class SiteBenchmark {
     long began = System.nanoTime();
     publish();
     if (hasFaults) {
-      Thread.sleep(QUIET.toMillis());
+      Thread.sleep(QUIET);
       print("bytes on the site's disk per reading: %d", site.diskBytes() / readings);
       long before = route.progress();
       site.setUplink(true);

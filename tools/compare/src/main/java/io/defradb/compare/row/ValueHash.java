@@ -37,25 +37,25 @@ public final class ValueHash {
     if (value == null) {
       return NULL;
     }
-    if (value instanceof List<?> items) {
-      ByteBuffer hashes = ByteBuffer.allocate(Long.BYTES * items.size());
-      items.forEach(item -> hashes.putLong(of(item)));
-      digest.update(hashes.array());
-    } else if (value instanceof ByteBuffer bytes) {
-      digest.update(bytes.duplicate());
-    } else {
-      digest.update(text(value).getBytes(StandardCharsets.UTF_8));
+    switch (value) {
+      case List<?> items -> {
+        ByteBuffer hashes = ByteBuffer.allocate(Long.BYTES * items.size());
+        items.forEach(item -> hashes.putLong(of(item)));
+        digest.update(hashes.array());
+      }
+      case ByteBuffer bytes -> digest.update(bytes.duplicate());
+      default -> digest.update(text(value).getBytes(StandardCharsets.UTF_8));
     }
     return ByteBuffer.wrap(digest.digest()).getLong();
   }
 
   private static String text(Object value) {
-    if (value instanceof OffsetDateTime time) { // Tables keep no offset.
-      return time.toInstant().toString();
-    }
-    if (value instanceof Double || value instanceof Float) { // Converters drop the sign of zero.
-      return Double.toHexString(((Number) value).doubleValue() + 0.0);
-    }
-    return value.toString();
+    return switch (value) {
+      // Tables keep no offset.
+      case OffsetDateTime time -> time.toInstant().toString();
+      // Converters drop the sign of zero.
+      case Double _, Float _ -> Double.toHexString(((Number) value).doubleValue() + 0.0);
+      default -> value.toString();
+    };
   }
 }

@@ -93,7 +93,7 @@ public final class Comparison {
           return Result.failed(collection, table.name(), nodeNames(), Failures.describe(e));
         }
         LOG.warn("Comparing {} failed, retrying: {}", collection, Failures.describe(e));
-        Thread.sleep(POLL_INTERVAL.toMillis());
+        Thread.sleep(POLL_INTERVAL);
       }
     }
     return Result.failed(

@@ -9,8 +9,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Struct;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node whose documents were read.
@@ -82,23 +82,19 @@ record SourceNode(PublishedCollection collection, long point) {
       bytes = 0;
     }
 
-    private static long heapBytes(Object value) {
-      long sum = VALUE_BYTES;
-      if (value instanceof Struct struct) {
-        for (Field field : struct.schema().fields()) {
-          Object inner = struct.get(field);
-          sum += inner == null ? 0 : heapBytes(inner);
-        }
-      } else if (value instanceof List<?> items) {
-        for (Object item : items) {
-          sum += item == null ? 0 : heapBytes(item);
-        }
-      } else if (value instanceof String text) {
-        sum += text.length();
-      } else if (value instanceof byte[] content) {
-        sum += content.length;
-      }
-      return sum;
+    private static long heapBytes(@Nullable Object value) {
+      return switch (value) {
+        case null -> 0;
+        case Struct struct ->
+            VALUE_BYTES
+                + struct.schema().fields().stream()
+                    .mapToLong(field -> heapBytes(struct.get(field)))
+                    .sum();
+        case List<?> items -> VALUE_BYTES + items.stream().mapToLong(item -> heapBytes(item)).sum();
+        case String text -> VALUE_BYTES + text.length();
+        case byte[] content -> VALUE_BYTES + content.length;
+        default -> VALUE_BYTES;
+      };
     }
   }
 }

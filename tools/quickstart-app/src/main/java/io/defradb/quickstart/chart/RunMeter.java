@@ -103,7 +103,7 @@ public final class RunMeter implements AutoCloseable {
     List<Long> lags = new ArrayList<>();
     while (System.nanoTime() < end) {
       if (out.isEmpty()) {
-        Thread.sleep(POLL.toMillis());
+        Thread.sleep(POLL);
         continue;
       }
       for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {

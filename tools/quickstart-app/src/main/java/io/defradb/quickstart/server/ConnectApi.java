@@ -132,7 +132,7 @@ public final class ConnectApi {
     HttpResponse<String> answer = sendOnce(method, path, body);
     while (isRebalancing(answer) && System.nanoTime() < end) {
       try {
-        Thread.sleep(CONFLICT_PAUSE.toMillis());
+        Thread.sleep(CONFLICT_PAUSE);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw new QuickstartException("interrupted", e);

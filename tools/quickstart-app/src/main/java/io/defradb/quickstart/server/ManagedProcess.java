@@ -80,7 +80,7 @@ public final class ManagedProcess implements AutoCloseable {
         throw new QuickstartException(
             "The " + name + " is not ready after " + wait.toSeconds() + " s. " + tail());
       }
-      Thread.sleep(POLL.toMillis());
+      Thread.sleep(POLL);
     }
   }
 

@@ -76,10 +76,7 @@ public record HistoryCut(
 
   /** Returns the name of a delta's chain in the horizon. */
   public static String chain(Delta delta) {
-    if (delta instanceof Delta.Lww lww) {
-      return lww.fieldName();
-    }
-    return delta instanceof Delta.Counter counter ? counter.fieldName() : "";
+    return delta instanceof Delta.Field field ? field.fieldName() : "";
   }
 
   /** Returns the error for a request that needs removed commits. */

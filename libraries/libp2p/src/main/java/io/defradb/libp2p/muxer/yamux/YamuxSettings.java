@@ -40,12 +40,12 @@ public record YamuxSettings(
       new YamuxSettings(
           512,
           256,
-          (int) Math.max(INITIAL_WINDOW_BYTES, Math.min(4 << 20, HEAP_BYTES / 64)),
+          Math.clamp(HEAP_BYTES / 64, INITIAL_WINDOW_BYTES, 4 << 20),
           16 << 20,
           4 << 20,
           Duration.ofSeconds(60),
           Duration.ofSeconds(10),
-          Math.max(8 << 20, Math.min(96 << 20, HEAP_BYTES / 5)),
+          Math.clamp(HEAP_BYTES / 5, 8 << 20, 96 << 20),
           8192);
 
   /** Returns these settings with other limits for all sessions together. */

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -24,7 +25,7 @@ final class ConnectionSavingClient implements DialBackClient {
   private final DialBackClient client;
 
   /** The last request of each peer that failed, the oldest first. */
-  private final Map<PeerId, FailedRequest> failed = new LinkedHashMap<>();
+  private final SequencedMap<PeerId, FailedRequest> failed = new LinkedHashMap<>();
 
   private record FailedRequest(Connection connection, long nanos) {}
 
@@ -60,7 +61,7 @@ final class ConnectionSavingClient implements DialBackClient {
     if (!hasResponded) {
       failed.put(server.remotePeer(), new FailedRequest(server, server.loop().nanoTime()));
       if (failed.size() > PEERS_MAX) {
-        failed.remove(failed.keySet().iterator().next());
+        failed.pollFirstEntry();
       }
     }
   }

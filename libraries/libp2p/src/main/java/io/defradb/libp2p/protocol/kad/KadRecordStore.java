@@ -5,7 +5,6 @@ import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -82,8 +81,7 @@ final class KadRecordStore {
             fresh.add(peers.getOrDefault(peer, new PeerAddresses(peer, List.of())));
           }
         });
-    Collections.reverse(fresh);
-    return fresh;
+    return fresh.reversed();
   }
 
   private static boolean isKeyOfItsPeer(KadRecord record) {

@@ -223,7 +223,7 @@ public final class RelayReservations implements AutoCloseable {
    */
   private Duration renewal(Reservation reservation) {
     long left = reservation.expiry() - clock.instant().getEpochSecond();
-    return Duration.ofSeconds(Math.max(SECONDS_MIN, Math.min(left, SECONDS_MAX)) * 3 / 4);
+    return Duration.ofSeconds(Math.clamp(left, SECONDS_MIN, SECONDS_MAX) * 3 / 4);
   }
 
   /** Returns the address that works for this host first, then those that the relay reports. */

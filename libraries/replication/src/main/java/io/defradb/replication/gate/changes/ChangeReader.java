@@ -72,23 +72,24 @@ public final class ChangeReader implements AutoCloseable {
   private CompletionStage<Bytes> respond(
       PeerAccess caller, Principal principal, PullRequest request) {
     Connection connection = caller.connection();
-    if (request instanceof PullRequest.Changes changes) {
-      waits.cancel(connection);
-      var page = new CompletableFuture<PullPage>();
-      long deadlineNanos = loop.nanoTime() + changes.timeout().toNanos();
-      read(
-          new Poll(reader, connection, principal, changes),
-          0,
-          loop.nanoTime(),
-          deadlineNanos,
-          page);
-      return page.thenApply(PullPage::encode);
-    }
-    if (request instanceof PullRequest.Check check) {
-      return caller.read(view -> CheckResult.of(check, reader.instance(), view).encode());
-    }
-    return caller.readAs(
-        principal, view -> reader.heads(view, (PullRequest.Heads) request).encode());
+    return switch (request) {
+      case PullRequest.Changes changes -> {
+        waits.cancel(connection);
+        var page = new CompletableFuture<PullPage>();
+        long deadlineNanos = loop.nanoTime() + changes.timeout().toNanos();
+        read(
+            new Poll(reader, connection, principal, changes),
+            0,
+            loop.nanoTime(),
+            deadlineNanos,
+            page);
+        yield page.thenApply(PullPage::encode);
+      }
+      case PullRequest.Check check ->
+          caller.read(view -> CheckResult.of(check, reader.instance(), view).encode());
+      case PullRequest.Heads heads ->
+          caller.readAs(principal, view -> reader.heads(view, heads).encode());
+    };
   }
 
   /** Reads and waits in turns, until there are news for the client or the deadline has passed. */

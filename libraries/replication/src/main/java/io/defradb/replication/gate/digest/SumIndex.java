@@ -130,7 +130,7 @@ final class SumIndex {
     List<DocId> starts = new ArrayList<>(List.of(range.from()));
     int ranges = inside.size() + 1;
     if (ranges > parts) {
-      int step = ceilDiv(ranges, parts);
+      int step = Math.ceilDiv(ranges, parts);
       int at = 0;
       for (DocId start : inside.keySet()) {
         at++;
@@ -140,7 +140,7 @@ final class SumIndex {
       }
     } else {
       long chains = sum(range, heads).chains();
-      var cutter = new Cutter(ceilDiv(Math.toIntExact(chains), parts), starts);
+      var cutter = new Cutter(Math.ceilDiv(Math.toIntExact(chains), parts), starts);
       heads.scanVisible(range, cutter);
       if (cutter.at != chains) {
         markChanged(range.from());
@@ -149,10 +149,6 @@ final class SumIndex {
       }
     }
     return starts;
-  }
-
-  private static int ceilDiv(int count, int divisor) {
-    return (count + divisor - 1) / divisor;
   }
 
   /** Adds a start before every {@code step}th chain but the first. */

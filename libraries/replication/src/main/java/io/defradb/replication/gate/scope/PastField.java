@@ -56,9 +56,8 @@ final class PastField {
       LogEntry entry = transaction.commits().entry(cid).orElse(null);
       if (block == null || entry == null) {
         isCut = true;
-      } else if ((block.delta() instanceof Delta.Lww lww && lww.fieldName().equals(field.name()))
-          || (block.delta() instanceof Delta.Counter counter
-              && counter.fieldName().equals(field.name()))) {
+      } else if (block.delta() instanceof Delta.Field delta
+          && delta.fieldName().equals(field.name())) {
         frontier.add(new Change(entry.seq(), cid, block));
       }
     }
@@ -127,12 +126,11 @@ final class PastField {
   }
 
   private static Value negated(Value amount) {
-    if (amount instanceof Value.Int number) {
-      return new Value.Int(-number.value());
-    }
-    if (amount instanceof Value.Float32 number) {
-      return new Value.Float32(-number.value());
-    }
-    return amount instanceof Value.Float64 number ? new Value.Float64(-number.value()) : amount;
+    return switch (amount) {
+      case Value.Int(long number) -> new Value.Int(-number);
+      case Value.Float32(float number) -> new Value.Float32(-number);
+      case Value.Float64(double number) -> new Value.Float64(-number);
+      default -> amount;
+    };
   }
 }

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -76,7 +77,7 @@ final class CatchUpTask {
     private static final int ACKNOWLEDGEMENTS_MAX = 3;
 
     boolean isAcknowledged() {
-      return result.isDone() && !result.isCompletedExceptionally();
+      return result.state() == Future.State.SUCCESS;
     }
 
     boolean isLast() {

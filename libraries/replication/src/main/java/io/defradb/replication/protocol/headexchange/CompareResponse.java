@@ -37,18 +37,20 @@ record CompareResponse(List<RangeResult> results) {
   Bytes encode() {
     var out = new ByteSink().varint(results.size());
     for (RangeResult result : results) {
-      if (result instanceof RangeResult.Listed listed) {
-        ChainCodec.write(out.octet(LISTED), listed.chains());
-        out.varint(listed.hidden().size());
-        listed.hidden().forEach(out::prefixed);
-      } else if (result instanceof RangeResult.Split split) {
-        out.octet(SPLIT).varint(split.parts().size());
-        for (RangeResult.Part part : split.parts()) {
-          ChainCodec.write(out, part.from());
-          out.prefixed(part.fingerprint());
+      switch (result) {
+        case RangeResult.Equal _ -> out.octet(EQUAL);
+        case RangeResult.Listed(var chains, var hidden) -> {
+          ChainCodec.write(out.octet(LISTED), chains);
+          out.varint(hidden.size());
+          hidden.forEach(out::prefixed);
         }
-      } else {
-        out.octet(EQUAL);
+        case RangeResult.Split(var parts) -> {
+          out.octet(SPLIT).varint(parts.size());
+          for (RangeResult.Part part : parts) {
+            ChainCodec.write(out, part.from());
+            out.prefixed(part.fingerprint());
+          }
+        }
       }
     }
     return Bytes.wrap(out.toBytes());

@@ -40,27 +40,23 @@ public record ExchangeServer(
 
   @Override
   public CompletionStage<Bytes> respond(PeerAccess caller, ExchangeRequest request) {
-    if (request instanceof ExchangeRequest.Offer offer) {
-      return exchange
-          .offers()
-          .apply(caller.peer(), offer)
-          .thenApply(ExchangeRequest.Offer::response);
-    }
-    if (request instanceof ExchangeRequest.Inquire inquire) {
-      return checks
-          .respond(caller, inquire.collectionId(), inquire.inquiry())
-          .thenApply(CheckCodec::encode)
-          .exceptionally(CheckCodec::encodeFailure);
-    }
-    if (request instanceof ExchangeRequest.Delegate delegate) {
-      return delegated
-          .apply(caller.peer(), delegate)
-          .thenApply(CheckCodec::encode)
-          .exceptionally(CheckCodec::encodeFailure);
-    }
-    return ExchangeProtocol.unlessUnknown(
-            compare(caller, (ExchangeRequest.Compare) request), List.<RangeResult>of())
-        .thenApply(results -> new CompareResponse(results).encode());
+    return switch (request) {
+      case ExchangeRequest.Offer offer ->
+          exchange.offers().apply(caller.peer(), offer).thenApply(ExchangeRequest.Offer::response);
+      case ExchangeRequest.Inquire(String collectionId, var inquiry) ->
+          checks
+              .respond(caller, collectionId, inquiry)
+              .thenApply(CheckCodec::encode)
+              .exceptionally(CheckCodec::encodeFailure);
+      case ExchangeRequest.Delegate delegate ->
+          delegated
+              .apply(caller.peer(), delegate)
+              .thenApply(CheckCodec::encode)
+              .exceptionally(CheckCodec::encodeFailure);
+      case ExchangeRequest.Compare compare ->
+          ExchangeProtocol.unlessUnknown(compare(caller, compare), List.<RangeResult>of())
+              .thenApply(results -> new CompareResponse(results).encode());
+    };
   }
 
   private CompletionStage<List<RangeResult>> compare(

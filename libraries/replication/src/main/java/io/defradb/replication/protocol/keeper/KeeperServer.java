@@ -45,37 +45,36 @@ public record KeeperServer(KeeperReader reader, DocumentFetcher fetcher, Consume
   }
 
   private CompletionStage<ByteSink> read(PeerAccess caller, KeeperRequest request) {
-    if (request instanceof KeeperRequest.Confirm confirm) {
-      return reader
-          .confirm(caller, confirm.request(), confirm.position())
-          .thenCompose(result -> fetchLost(caller.peer(), confirm, result));
-    }
-    if (request instanceof KeeperRequest.Notice) {
-      onNotice.accept(caller.peer());
-      return CompletableFuture.completedFuture(new ByteSink().text(""));
-    }
-    if (request instanceof KeeperRequest.Listing listing) {
-      return caller
-          .catchingUp()
-          .read(view ->
-              WrittenDocuments.read(
-                  view, listing.collectionId(), listing.filter(), listing.from(), listing.docIds()))
-          .thenApply(page -> page.write(new ByteSink().text("")));
-    }
-    if (request instanceof KeeperRequest.Summary summary) {
-      return reader
-          .summary(caller, summary.collectionId(), summary.request())
-          .thenApply(found -> found.write(new ByteSink().text("")));
-    }
-    return (request instanceof KeeperRequest.Below below
-            ? reader.heights(
-                caller, below.collectionId(), below.docId(), below.heads(), below.blocks())
-            : ages(caller, (KeeperRequest.Ages) request))
-        .thenApply(numbers -> {
-          var out = new ByteSink().text("").varint(numbers.size());
-          numbers.forEach(out::varint);
-          return out;
-        });
+    return switch (request) {
+      case KeeperRequest.Confirm confirm ->
+          reader
+              .confirm(caller, confirm.request(), confirm.position())
+              .thenCompose(result -> fetchLost(caller.peer(), confirm, result));
+      case KeeperRequest.Notice _ -> {
+        onNotice.accept(caller.peer());
+        yield CompletableFuture.completedFuture(new ByteSink().text(""));
+      }
+      case KeeperRequest.Listing(String collectionId, String filter, var from, var docIds) ->
+          caller
+              .catchingUp()
+              .read(view -> WrittenDocuments.read(view, collectionId, filter, from, docIds))
+              .thenApply(page -> page.write(new ByteSink().text("")));
+      case KeeperRequest.Summary(String collectionId, var summary) ->
+          reader
+              .summary(caller, collectionId, summary)
+              .thenApply(found -> found.write(new ByteSink().text("")));
+      case KeeperRequest.Below(String collectionId, var docId, var heads, var blocks) ->
+          reader
+              .heights(caller, collectionId, docId, heads, blocks)
+              .thenApply(KeeperServer::response);
+      case KeeperRequest.Ages ages -> ages(caller, ages).thenApply(KeeperServer::response);
+    };
+  }
+
+  private static ByteSink response(List<Long> numbers) {
+    var out = new ByteSink().text("").varint(numbers.size());
+    numbers.forEach(out::varint);
+    return out;
   }
 
   private CompletionStage<List<Long>> ages(PeerAccess caller, KeeperRequest.Ages request) {

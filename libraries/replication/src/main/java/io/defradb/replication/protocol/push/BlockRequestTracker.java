@@ -12,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -34,7 +35,7 @@ public final class BlockRequestTracker {
   private final Map<BlockRequest, List<Watch>> watches = new ConcurrentHashMap<>();
 
   /** The most recent requests, oldest first; guarded by itself. */
-  private final Set<BlockRequest> recent = new LinkedHashSet<>();
+  private final SequencedSet<BlockRequest> recent = new LinkedHashSet<>();
 
   private record BlockRequest(PeerId peer, Cid cid) {}
 
@@ -95,7 +96,7 @@ public final class BlockRequestTracker {
   private void remember(BlockRequest request) {
     synchronized (recent) {
       if (recent.add(request) && recent.size() > RECENT_MAX) {
-        recent.remove(recent.iterator().next());
+        recent.removeFirst();
       }
     }
     completeWatches(request);

@@ -16,7 +16,7 @@ import io.defradb.schedule.Scheduler;
 import io.defradb.schedule.Task;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +43,7 @@ final class CommitRetries {
   private final Warnings warnings;
 
   /** The oldest commit comes first. Guarded by this. */
-  private final Map<Cid, Postponed> postponed = new LinkedHashMap<>();
+  private final SequencedMap<Cid, Postponed> postponed = new LinkedHashMap<>();
 
   /**
    * A commit that a peer announced by gossip while this node was too busy. Unlike a pushed commit
@@ -84,7 +84,7 @@ final class CommitRetries {
   }
 
   private synchronized @Nullable Postponed removeOldestPostponed() {
-    return postponed.isEmpty() ? null : postponed.remove(postponed.keySet().iterator().next());
+    return postponed.isEmpty() ? null : postponed.pollFirstEntry().getValue();
   }
 
   /** Requests a round of retries. */

@@ -372,8 +372,7 @@ final class DagFetch {
    * cut.
    */
   private List<Link> linksToFollow(BlockMerger merger, Link link, Block block, boolean isBundled) {
-    boolean isField = block.delta() instanceof Delta.Lww || block.delta() instanceof Delta.Counter;
-    if (isField && !isBundled && !pruned.arePossible()) {
+    if (block.delta() instanceof Delta.Field && !isBundled && !pruned.arePossible()) {
       Cid signature = block.signature();
       return signature == null ? List.of() : List.of(new Link(signature, Kind.PART));
     }

@@ -81,11 +81,11 @@ final class EncryptedCommits {
     return peerMerges
         .submit(request)
         .thenCompose(outcome ->
-            outcome instanceof MergeOutcome.MissingKeys missing
-                ? mergeWithKeys(request, missing.keys())
-                : outcome instanceof MergeOutcome.KeyWaitFull full
-                    ? mergeWithKeys(request, full.keys())
-                    : CompletableFuture.completedFuture(outcome instanceof MergeOutcome.Applied))
+            switch (outcome) {
+              case MergeOutcome.MissingKeys(var keys, _) -> mergeWithKeys(request, keys);
+              case MergeOutcome.KeyWaitFull(var keys) -> mergeWithKeys(request, keys);
+              default -> CompletableFuture.completedFuture(outcome instanceof MergeOutcome.Applied);
+            })
         .toCompletableFuture();
   }
 

@@ -39,14 +39,16 @@ sealed interface RightsRequest {
 
   default Bytes encode() {
     var out = new ByteSink();
-    if (this instanceof Changes changes) {
-      out.octet(1).prefixed(changes.position).varint(changes.collectionIds.size());
-      changes.collectionIds.forEach(out::text);
-    } else if (this instanceof Lookup lookup) {
-      out.octet(2).text(lookup.collectionId).varint(lookup.docIds.size());
-      lookup.docIds.forEach(docId -> ChainCodec.write(out, docId));
-    } else {
-      out.octet(3);
+    switch (this) {
+      case Changes(var collectionIds, Bytes position) -> {
+        out.octet(1).prefixed(position).varint(collectionIds.size());
+        collectionIds.forEach(out::text);
+      }
+      case Lookup(String collectionId, var docIds) -> {
+        out.octet(2).text(collectionId).varint(docIds.size());
+        docIds.forEach(docId -> ChainCodec.write(out, docId));
+      }
+      case Notice _ -> out.octet(3);
     }
     return Bytes.wrap(out.toBytes());
   }

@@ -27,17 +27,15 @@ record RightsServer(RightsReader reader, Consumer<PeerId> noticed)
 
   @Override
   public CompletionStage<Bytes> respond(PeerAccess caller, RightsRequest request) {
-    if (request instanceof RightsRequest.Lookup lookup) {
-      return reader
-          .lookUp(caller, lookup.collectionId(), lookup.docIds())
-          .thenApply(RightsPage::encode);
-    }
-    if (request instanceof RightsRequest.Changes changes) {
-      return reader
-          .changes(caller, changes.collectionIds(), changes.position())
-          .thenApply(RightsPage::encode);
-    }
-    noticed.accept(caller.peer());
-    return CompletableFuture.completedFuture(RightsPage.EMPTY.encode());
+    return switch (request) {
+      case RightsRequest.Lookup(String collectionId, var docIds) ->
+          reader.lookUp(caller, collectionId, docIds).thenApply(RightsPage::encode);
+      case RightsRequest.Changes(var collectionIds, Bytes position) ->
+          reader.changes(caller, collectionIds, position).thenApply(RightsPage::encode);
+      case RightsRequest.Notice _ -> {
+        noticed.accept(caller.peer());
+        yield CompletableFuture.completedFuture(RightsPage.EMPTY.encode());
+      }
+    };
   }
 }

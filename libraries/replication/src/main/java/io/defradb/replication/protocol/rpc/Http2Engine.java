@@ -173,19 +173,21 @@ final class Http2Engine implements StreamReader {
     }
 
     private void read(ChannelHandlerContext context, Object message) {
-      if (message instanceof Http2HeadersFrame frame) {
-        calls.headers(frame.stream(), frame.headers(), frame.isEndStream());
-      } else if (message instanceof Http2DataFrame frame) {
-        calls.data(frame.stream(), ByteBufUtil.getBytes(frame.content()), frame.isEndStream());
-        int taken = frame.initialFlowControlledBytes();
-        if (taken > 0) {
-          context.write(new DefaultHttp2WindowUpdateFrame(taken).stream(frame.stream()));
+      switch (message) {
+        case Http2HeadersFrame frame ->
+            calls.headers(frame.stream(), frame.headers(), frame.isEndStream());
+        case Http2DataFrame frame -> {
+          calls.data(frame.stream(), ByteBufUtil.getBytes(frame.content()), frame.isEndStream());
+          int taken = frame.initialFlowControlledBytes();
+          if (taken > 0) {
+            context.write(new DefaultHttp2WindowUpdateFrame(taken).stream(frame.stream()));
+          }
         }
-      } else if (message instanceof Http2ResetFrame frame) {
-        calls.reset(frame.stream());
-      } else if (message instanceof Http2GoAwayFrame) {
-        stream.execute(
-            () -> endCalls(new DefraException(ErrorCode.PEER_CLOSED, "the peer sent GOAWAY")));
+        case Http2ResetFrame frame -> calls.reset(frame.stream());
+        case Http2GoAwayFrame _ ->
+            stream.execute(
+                () -> endCalls(new DefraException(ErrorCode.PEER_CLOSED, "the peer sent GOAWAY")));
+        default -> {}
       }
     }
 

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 
 /**
  * A gRPC client that makes unary calls to peers over libp2p streams. All calls to a peer share a
@@ -46,7 +47,7 @@ public final class RpcClient {
   }
 
   private static boolean isRelayed(CompletableFuture<RpcConnection> opening) {
-    return opening.isDone() && !opening.isCompletedExceptionally() && opening.join().isRelayed();
+    return opening.state() == Future.State.SUCCESS && opening.resultNow().isRelayed();
   }
 
   /**

@@ -8,7 +8,7 @@ import io.defradb.multiformats.Cid;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +24,7 @@ final class PartialBlocks {
   private final int bytesMax;
 
   /** The blocks that no download uses, oldest first. */
-  private final Map<Key, Kept> kept = new LinkedHashMap<>();
+  private final SequencedMap<Key, Kept> kept = new LinkedHashMap<>();
 
   private long reservedBytes;
 
@@ -52,7 +52,7 @@ final class PartialBlocks {
           bytesMax);
     }
     while (reservedBytes + length > bytesMax && !kept.isEmpty()) {
-      drop(kept.keySet().iterator().next());
+      drop(kept.firstEntry().getKey());
     }
     if (reservedBytes + length > bytesMax) {
       throw new DefraException(ErrorCode.BUSY, "too many large blocks are being fetched");
