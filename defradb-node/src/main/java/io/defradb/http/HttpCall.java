@@ -6,6 +6,7 @@ import io.defradb.acp.Principal;
 import io.defradb.db.Transaction;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.http.body.JsonRecords;
 import io.defradb.json.JsonMembers;
 import io.defradb.json.JsonShape;
 import io.defradb.json.MemberCheck;
@@ -149,6 +150,11 @@ public final class HttpCall {
     JsonMembers members = JsonBody.DECODER.read(bodyJson(), shape);
     MemberCheck.require(members.object(), shape);
     return members;
+  }
+
+  /** Reads the body as its record, with the checks of {@link #bodyJson(JsonShape)}. */
+  public <T extends Record> T bodyJson(Class<T> record) {
+    return JsonRecords.read(bodyJson(), record);
   }
 
   /** Returns whether the client is on the node's machine, without a proxy. */

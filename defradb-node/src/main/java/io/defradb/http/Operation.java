@@ -1,9 +1,11 @@
 package io.defradb.http;
 
 import io.defradb.acp.NodeAccess.Permission;
+import io.defradb.http.body.RecordSchemas;
 import io.defradb.json.JsonShape;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param isApi whether it is below {@code /api/v0} and in the OpenAPI document; otherwise it is at
  *     the root, where other methods on its path get status 404
  * @param body the request body; {@code null} = none
- * @param answerSchema JSON Schema text of the response; {@code null} = empty
+ * @param answerSchema creates the JSON Schema text of the response; {@code null} = empty
  * @param answerType content type of the response
  */
 public record Operation(
@@ -31,7 +33,7 @@ public record Operation(
     List<Parameter> parameters,
     @Nullable Body body,
     String answerType,
-    @Nullable String answerSchema,
+    @Nullable Supplier<String> answerSchema,
     ErrorForm errorForm,
     TransactionSource transactionSource) {
 
@@ -70,9 +72,9 @@ public record Operation(
   /**
    * The request body.
    *
-   * @param schema JSON Schema text
+   * @param schema creates the JSON Schema text
    */
-  public record Body(String contentType, String schema, boolean isRequired) {}
+  public record Body(String contentType, Supplier<String> schema, boolean isRequired) {}
 
   /** The format of an error response. */
   public enum ErrorForm {
@@ -169,21 +171,26 @@ public record Operation(
   }
 
   public Operation jsonBody(String schema) {
-    return withBody(new Body(JSON, schema, true));
+    return withBody(new Body(JSON, () -> schema, true));
   }
 
   /** Describes the body by the shape with which the endpoint parses it. */
   public Operation jsonBody(JsonShape shape) {
-    return jsonBody(shape.schema());
+    return withBody(new Body(JSON, shape::schema, true));
+  }
+
+  /** Describes the body by the record into which the endpoint reads it. */
+  public Operation jsonBody(Class<? extends Record> record) {
+    return withBody(new Body(JSON, () -> RecordSchemas.of(record), true));
   }
 
   /** Allows a body, without requiring it. The OpenAPI document omits that of a GET. */
   public Operation optionalBody(JsonShape shape) {
-    return withBody(new Body(JSON, shape.schema(), false));
+    return withBody(new Body(JSON, shape::schema, false));
   }
 
   public Operation textBody(String schema) {
-    return withBody(new Body(TEXT, schema, true));
+    return withBody(new Body(TEXT, () -> schema, true));
   }
 
   public Operation answers(String schema) {
@@ -191,6 +198,25 @@ public record Operation(
   }
 
   public Operation answers(String contentType, String schema) {
+    return withAnswer(contentType, () -> schema);
+  }
+
+  /** Describes the response by its record. */
+  public Operation answers(Class<? extends Record> record) {
+    return answers(JSON, record);
+  }
+
+  public Operation answers(String contentType, Class<? extends Record> record) {
+    return withAnswer(contentType, () -> RecordSchemas.of(record));
+  }
+
+  /** Describes a response that is an array of records. */
+  public Operation answersListOf(Class<? extends Record> record) {
+    return withAnswer(
+        JSON, () -> "{\"type\":\"array\",\"items\":" + RecordSchemas.of(record) + "}");
+  }
+
+  private Operation withAnswer(String contentType, Supplier<String> schema) {
     return with(parameters, body, contentType, schema, errorForm, transactionSource);
   }
 
@@ -228,7 +254,7 @@ public record Operation(
       List<Parameter> newParameters,
       @Nullable Body newBody,
       String newAnswerType,
-      @Nullable String newAnswerSchema,
+      @Nullable Supplier<String> newAnswerSchema,
       ErrorForm newErrorForm,
       TransactionSource newSource) {
     return with(
@@ -246,7 +272,7 @@ public record Operation(
       List<Parameter> newParameters,
       @Nullable Body newBody,
       String newAnswerType,
-      @Nullable String newAnswerSchema,
+      @Nullable Supplier<String> newAnswerSchema,
       ErrorForm newErrorForm,
       TransactionSource newSource) {
     return new Operation(

@@ -1,6 +1,7 @@
 package io.defradb.http;
 
 import io.defradb.document.JsonWriter;
+import io.defradb.http.body.JsonRecords;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -152,6 +153,19 @@ public sealed interface Response {
     return json.length() <= LONG_BYTES
         ? new Buffered(status, Operation.JSON, json.unsafeArray(), json.length())
         : new LongJson(status, json.unsafeParts(), json.length());
+  }
+
+  /** Returns the response of a route that declares its body as a record. */
+  static Response json(Record body) {
+    return json(200, body);
+  }
+
+  static Response json(int status, Record body) {
+    return json(status, JsonRecords.write(body));
+  }
+
+  static Response json(List<? extends Record> body) {
+    return json(JsonRecords.write(body));
   }
 
   /** Returns an error in the plain form with a status other than the default. */

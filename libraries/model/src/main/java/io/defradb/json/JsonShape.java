@@ -127,25 +127,19 @@ public final class JsonShape {
   }
 
   private static String schema(JsonType type) {
-    if (type instanceof ObjectOf object) {
-      return object.shape().schema();
-    }
-    if (type instanceof JsonType.Described described) {
-      return described.schema();
-    }
-    if (type instanceof ListOf list) {
-      return "{\"type\":\"array\",\"items\":" + schema(list.parts()) + "}";
-    }
-    if (type instanceof MapOf map) {
-      return "{\"type\":\"object\",\"additionalProperties\":" + schema(map.parts()) + "}";
-    }
-    return switch (type instanceof Simple simple ? simple : Simple.INTEGER) {
-      case ANY, RAW -> "{}";
-      case TEXT -> "{\"type\":\"string\"}";
-      case FLAG -> "{\"type\":\"boolean\"}";
-      case NUMBER -> "{\"type\":\"number\"}";
-      case INTEGER -> "{\"type\":\"integer\",\"format\":\"int64\"}";
-      case OBJECT -> "{\"type\":\"object\",\"additionalProperties\":true}";
+    return switch (type) {
+      case ObjectOf object -> object.shape().schema();
+      case JsonType.Described(String schema) -> schema;
+      case ListOf(JsonType parts) -> "{\"type\":\"array\",\"items\":" + schema(parts) + "}";
+      case MapOf(JsonType parts) ->
+          "{\"type\":\"object\",\"additionalProperties\":" + schema(parts) + "}";
+      case JsonType.Int _ -> schema(Simple.INTEGER);
+      case Simple.ANY, Simple.RAW -> "{}";
+      case Simple.TEXT -> "{\"type\":\"string\"}";
+      case Simple.FLAG -> "{\"type\":\"boolean\"}";
+      case Simple.NUMBER -> "{\"type\":\"number\"}";
+      case Simple.INTEGER -> "{\"type\":\"integer\",\"format\":\"int64\"}";
+      case Simple.OBJECT -> "{\"type\":\"object\",\"additionalProperties\":true}";
     };
   }
 

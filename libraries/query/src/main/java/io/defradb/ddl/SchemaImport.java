@@ -1,5 +1,6 @@
 package io.defradb.ddl;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.defradb.acp.Principal;
 import io.defradb.db.Catalog;
 import io.defradb.db.ConflictRetry;
@@ -67,7 +68,11 @@ public record SchemaImport(Database database) {
 
   /** A collection with its active version after the import. */
   public record Change(
-      String name, String collectionId, String versionId, Outcome outcome, long movedDocuments) {}
+      @JsonProperty("Name") String name,
+      @JsonProperty("CollectionID") String collectionId,
+      @JsonProperty("VersionID") String versionId,
+      @JsonProperty("Outcome") Outcome outcome,
+      @JsonProperty("MovedDocuments") long movedDocuments) {}
 
   /**
    * The effect of an import.

@@ -1,5 +1,8 @@
 package io.defradb.replication;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+
 /**
  * A hash of all documents of a collection, which users compare between nodes to check that the
  * replicas have converged.
@@ -10,4 +13,7 @@ package io.defradb.replication;
  * @param digest hexadecimal hash of the newest commits of all documents
  */
 public record CollectionDigest(
-    String collection, String collectionId, long documents, String digest) {}
+    @JsonProperty("Collection") String collection,
+    @JsonProperty("CollectionID") String collectionId,
+    @JsonProperty("Documents") @JsonPropertyDescription("With deleted ones") long documents,
+    @JsonProperty("Digest") String digest) {}

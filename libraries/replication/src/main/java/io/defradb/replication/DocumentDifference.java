@@ -1,5 +1,10 @@
 package io.defradb.replication;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -15,12 +20,17 @@ import org.jspecify.annotations.Nullable;
  *     kind; otherwise empty
  */
 public record DocumentDifference(
-    String collection,
-    String docId,
-    List<String> here,
-    List<String> there,
-    CheckReport.@Nullable Kind kind,
-    String error) {
+    @JsonProperty("Collection") String collection,
+    @JsonProperty("DocID") @JsonPropertyDescription("Empty for the collection's own commits")
+        String docId,
+    @JsonProperty("Here") List<String> here,
+    @JsonProperty("There") List<String> there,
+    @JsonProperty("Kind") CheckReport.@Nullable Kind kind,
+    @JsonProperty("Error")
+        @JsonInclude(NON_EMPTY)
+        @JsonPropertyDescription(
+            "Why a collection was not compared completely, or an explanation of the kind")
+        String error) {
 
   /** Creates the entry for a collection that could not be compared, or only in part. */
   public static DocumentDifference ofCollection(String collection, String error) {

@@ -1,5 +1,6 @@
 package io.defradb.replication;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
 import java.util.List;
@@ -12,7 +13,10 @@ import java.util.List;
  * @param below CIDs of known older commits of the same chain, which allow fetching a long history
  *     at once; may be empty
  */
-public record DocumentHeads(String docId, List<String> heads, List<String> below) {
+public record DocumentHeads(
+    @JsonProperty("DocID") String docId,
+    @JsonProperty("Heads") List<String> heads,
+    @JsonProperty("Below") List<String> below) {
   public DocumentHeads {
     heads = List.copyOf(heads);
     below = List.copyOf(below);

@@ -1,5 +1,9 @@
 package io.defradb.replication;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.ALWAYS;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,10 +17,10 @@ import org.jspecify.annotations.Nullable;
  * @param notes this report in sentences, with the causes of problems and what to do about them
  */
 public record NetworkReach(
-    @Nullable Boolean isReachable,
-    List<Relay> relays,
-    List<OpenConnection> connections,
-    List<String> notes) {
+    @JsonProperty("Reachable") @JsonInclude(ALWAYS) @Nullable Boolean isReachable,
+    @JsonProperty("Relays") List<Relay> relays,
+    @JsonProperty("Connections") List<OpenConnection> connections,
+    @JsonProperty("Notes") List<String> notes) {
   public NetworkReach {
     relays = List.copyOf(relays);
     connections = List.copyOf(connections);
@@ -30,7 +34,10 @@ public record NetworkReach(
    * @param addresses where peers reach this node through the relay; empty = they cannot
    * @param error why they cannot, {@code null} = they can, or it is not known yet
    */
-  public record Relay(String peerId, List<String> addresses, @Nullable String error) {
+  public record Relay(
+      @JsonProperty("ID") String peerId,
+      @JsonProperty("Addrs") List<String> addresses,
+      @JsonProperty("Error") @JsonInclude(ALWAYS) @Nullable String error) {
     public Relay {
       addresses = List.copyOf(addresses);
     }
@@ -46,5 +53,9 @@ public record NetworkReach(
    * @param isOutbound whether this node dialled the peer
    */
   public record OpenConnection(
-      String peerId, String address, boolean isRelayed, boolean isLimited, boolean isOutbound) {}
+      @JsonProperty("ID") String peerId,
+      @JsonProperty("Addr") String address,
+      @JsonProperty("Relayed") boolean isRelayed,
+      @JsonProperty("Limited") boolean isLimited,
+      @JsonProperty("Outbound") boolean isOutbound) {}
 }

@@ -1,5 +1,6 @@
 package io.defradb.replication;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.defradb.db.account.Account;
 import java.util.List;
 
@@ -22,7 +23,11 @@ public record PeerAccount(Account account, List<LeftOut> leftOut) {
    * @param count an estimate for a large collection
    * @param samples some of their DocIDs
    */
-  public record LeftOut(String collection, String filter, long count, List<String> samples) {
+  public record LeftOut(
+      @JsonProperty("Collection") String collection,
+      @JsonProperty("Filter") String filter,
+      @JsonProperty("Count") long count,
+      @JsonProperty("DocIDs") List<String> samples) {
     public LeftOut {
       samples = List.copyOf(samples);
     }

@@ -1,5 +1,6 @@
 package io.defradb.replication;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 
 /**
@@ -9,7 +10,8 @@ import java.util.List;
  * @param id base58 peer ID; empty if it is not known yet
  * @param addresses multiaddrs as text, without the peer ID; may be empty
  */
-public record PeerInfo(String id, List<String> addresses) {
+public record PeerInfo(
+    @JsonProperty("ID") String id, @JsonProperty("Addrs") List<String> addresses) {
   public PeerInfo {
     addresses = List.copyOf(addresses);
   }

@@ -1,9 +1,10 @@
 package io.defradb.http.endpoint.acp;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.defradb.acp.NodeAccess.Permission;
 import io.defradb.db.merge.UnknownRights;
+import io.defradb.document.DocId;
 import io.defradb.document.DocIds;
-import io.defradb.document.JsonWriter;
 import io.defradb.http.Endpoint;
 import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
@@ -19,11 +20,20 @@ import java.util.Objects;
 record UnknownRightsEndpoint() implements Endpoint {
   private static final int DOCUMENTS_MAX = 1_000;
   private static final String TEXT = "{\"type\":\"string\"}";
-  private static final String DOCUMENTS =
-      """
-      {"type":"array","items":{"type":"object","properties":{"DocID":{"type":"string"},
-      "State":{"type":"string","enum":["closed","public"]},"Peer":{"type":"string"}}}}\
-      """;
+
+  private enum State {
+    CLOSED,
+    PUBLIC
+  }
+
+  private record Listed(
+      @JsonProperty("DocID") DocId docId,
+      @JsonProperty("State") State state,
+      @JsonProperty("Peer") String peer) {
+    static Listed of(UnknownRights it) {
+      return new Listed(it.docId(), it.isClosed() ? State.CLOSED : State.PUBLIC, it.peerId());
+    }
+  }
 
   @Override
   public Operation operation() {
@@ -36,7 +46,7 @@ record UnknownRightsEndpoint() implements Endpoint {
             "List the documents whose rights have not arrived")
         .query("collection", "The name of a collection", TEXT)
         .queryOrEmpty("after", "The DocID after which the list continues")
-        .answers(DOCUMENTS);
+        .answersListOf(Listed.class);
   }
 
   @Override
@@ -47,18 +57,11 @@ record UnknownRightsEndpoint() implements Endpoint {
         true,
         transaction -> {
           CollectionVersion collection = transaction.catalog().requireByName(name);
-          var json = new JsonWriter().beginArray();
-          for (UnknownRights document :
-              UnknownRights.list(
-                  transaction,
-                  collection,
-                  after.isEmpty() ? null : DocIds.parse(after),
-                  DOCUMENTS_MAX)) {
-            json.beginObject().name("DocID").string(document.docId().text());
-            json.name("State").string(document.isClosed() ? "closed" : "public");
-            json.name("Peer").string(document.peerId()).endObject();
-          }
-          return Response.json(json.endArray());
+          DocId start = after.isEmpty() ? null : DocIds.parse(after);
+          return Response.json(
+              UnknownRights.list(transaction, collection, start, DOCUMENTS_MAX).stream()
+                  .map(Listed::of)
+                  .toList());
         });
   }
 }

@@ -1,7 +1,9 @@
 package io.defradb.http.endpoint.activity;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.defradb.acp.NodeAccess.Permission;
-import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.http.Endpoint;
@@ -21,18 +23,35 @@ import java.util.function.Function;
 /** Lists the HTTP endpoints below {@code /api/v0/activity}. */
 public record ActivityEndpoints(TransactionSessions transactions, RunningRequests requests) {
   private static final int WAIT_SECONDS_MAX = 10;
-  private static final String TRANSACTIONS =
-      """
-      {"type":"array","items":{"type":"object","properties":{"id":{"type":"integer"},
-      "user":{"type":"string"},"readOnly":{"type":"boolean"},"ageMillis":{"type":"integer"},
-      "idleMillis":{"type":"integer"}}}}\
-      """;
-  private static final String REQUESTS =
-      """
-      {"type":"array","items":{"type":"object","properties":{"id":{"type":"integer"},
-      "user":{"type":"string"},"address":{"type":"string"},"method":{"type":"string"},
-      "path":{"type":"string"},"transaction":{"type":"integer"},"ageMillis":{"type":"integer"}}}}\
-      """;
+
+  private record OpenTransaction(
+      long id, String user, boolean readOnly, long ageMillis, long idleMillis) {
+    static OpenTransaction of(TransactionSession.Summary it) {
+      return new OpenTransaction(
+          it.id(), it.user(), it.isReadOnly(), it.age().toMillis(), it.idle().toMillis());
+    }
+  }
+
+  private record RunningRequest(
+      long id,
+      String user,
+      String address,
+      String method,
+      String path,
+      @JsonInclude(NON_DEFAULT) long transaction,
+      long ageMillis) {
+    static RunningRequest of(RunningRequests.Running running) {
+      RequestSummary request = running.request();
+      return new RunningRequest(
+          running.id(),
+          running.user(),
+          request.address().getHostAddress(),
+          request.method(),
+          request.path(),
+          request.transaction(),
+          (System.nanoTime() - running.startNanos()) / 1_000_000);
+    }
+  }
 
   /** An operation that works while all workers are busy, which is when it is needed. */
   private record Route(Operation operation, Function<HttpCall, Response> handler)
@@ -52,13 +71,13 @@ public record ActivityEndpoints(TransactionSessions transactions, RunningRequest
     return List.of(
         new Route(
             operation(Method.GET, "transactions", "transaction_list", "List the open transactions")
-                .answers(TRANSACTIONS),
-            call -> listTransactions()),
+                .answersListOf(OpenTransaction.class),
+            call -> Response.json(transactions.list().stream().map(OpenTransaction::of).toList())),
         new Route(
             operation(
                     Method.GET, "requests", "request_list", "List the running requests and streams")
-                .answers(REQUESTS),
-            call -> listRequests()),
+                .answersListOf(RunningRequest.class),
+            call -> Response.json(requests.list().stream().map(RunningRequest::of).toList())),
         new Route(
             cancellation(
                 "transactions", "transaction_cancel", "Discard the transaction of any caller"),
@@ -77,33 +96,6 @@ public record ActivityEndpoints(TransactionSessions transactions, RunningRequest
   private static Operation cancellation(String path, String id, String summary) {
     return operation(Method.DELETE, path + "/{id}", id, summary)
         .pathParameter("id", "ID from the list", "{\"type\":\"integer\"}");
-  }
-
-  private Response listTransactions() {
-    var json = new JsonWriter().beginArray();
-    for (TransactionSession.Summary open : transactions.list()) {
-      json.beginObject().name("id").number(open.id()).name("user").string(open.user());
-      json.name("readOnly").bool(open.isReadOnly()).name("ageMillis").number(open.age().toMillis());
-      json.name("idleMillis").number(open.idle().toMillis()).endObject();
-    }
-    return Response.json(json.endArray());
-  }
-
-  private Response listRequests() {
-    var json = new JsonWriter().beginArray();
-    for (RunningRequests.Running running : requests.list()) {
-      RequestSummary request = running.request();
-      json.beginObject().name("id").number(running.id()).name("user").string(running.user());
-      json.name("address").string(request.address().getHostAddress());
-      json.name("method").string(request.method()).name("path").string(request.path());
-      if (request.transaction() != 0) {
-        json.name("transaction").number(request.transaction());
-      }
-      json.name("ageMillis")
-          .number((System.nanoTime() - running.startNanos()) / 1_000_000)
-          .endObject();
-    }
-    return Response.json(json.endArray());
   }
 
   private Response cancelTransaction(HttpCall call) {

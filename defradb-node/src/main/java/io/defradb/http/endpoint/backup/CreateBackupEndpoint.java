@@ -6,9 +6,8 @@ import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
-import io.defradb.json.JsonMembers;
-import io.defradb.json.JsonShape;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -19,7 +18,7 @@ record CreateBackupEndpoint(CheckpointSource source) implements Endpoint {
   static final String BINARY = "application/octet-stream";
   static final String BINARY_SCHEMA = "{\"type\":\"string\",\"format\":\"binary\"}";
 
-  private static final JsonShape SHAPE = JsonShape.of("BackupRequest").texts("known").flag("keys");
+  private record BackupRequest(List<String> known, boolean keys) {}
 
   @Override
   public Operation operation() {
@@ -30,7 +29,7 @@ record CreateBackupEndpoint(CheckpointSource source) implements Endpoint {
             "backup_create",
             "backup",
             "Stream a complete backup of the node")
-        .jsonBody(SHAPE)
+        .jsonBody(BackupRequest.class)
         .answers(BINARY, BINARY_SCHEMA);
   }
 
@@ -41,11 +40,10 @@ record CreateBackupEndpoint(CheckpointSource source) implements Endpoint {
 
   @Override
   public Response handle(HttpCall call) {
-    JsonMembers body = call.bodyJson(SHAPE);
-    Set<String> known = new HashSet<>(body.texts("known"));
+    BackupRequest body = call.bodyJson(BackupRequest.class);
+    Set<String> known = new HashSet<>(body.known());
     known.remove("");
-    CheckpointSource.Copy copy =
-        source.take(call.principal(), body.flag("keys"), call.isConfidential());
+    CheckpointSource.Copy copy = source.take(call.principal(), body.keys(), call.isConfidential());
     return Response.stream(BINARY, new CheckpointStream(copy, known));
   }
 }

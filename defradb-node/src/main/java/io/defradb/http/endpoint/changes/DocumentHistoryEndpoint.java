@@ -20,11 +20,6 @@ record DocumentHistoryEndpoint(Feed feed) implements Endpoint {
   private static final int LIMIT = 100;
   private static final int LIMIT_MAX = 1000;
   private static final int COMMITS_MAX = 10_000;
-  private static final String ANSWER_SCHEMA =
-      """
-      {"type":"object","properties":{"results":{"type":"array","items":{"type":"object"}},
-      "next":{"type":"array","items":{"type":"string"}},"cut":{"type":"boolean"}}}\
-      """;
 
   @Override
   public Operation operation() {
@@ -37,7 +32,7 @@ record DocumentHistoryEndpoint(Feed feed) implements Endpoint {
         .pathParameter("docID", "DocID", STRING)
         .query("limit", "maximum number of entries, 1 to 1000", "{\"type\":\"integer\"}")
         .queryOrEmpty("from", "the next commits of the previous page, separated by commas")
-        .answers(ANSWER_SCHEMA)
+        .answers(FeedBodies.History.class)
         .codedErrors();
   }
 

@@ -1,5 +1,6 @@
 package io.defradb.http.endpoint.changes;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.defradb.acp.DocumentAccess.Permission;
 import io.defradb.acp.Principal;
 import io.defradb.db.Database;
@@ -9,7 +10,6 @@ import io.defradb.db.retention.marker.DocumentMarkers;
 import io.defradb.db.retention.marker.Eviction;
 import io.defradb.db.retention.marker.Eviction.Custody;
 import io.defradb.document.DocId;
-import io.defradb.document.JsonWriter;
 import io.defradb.http.Endpoint;
 import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
@@ -27,11 +27,8 @@ record EvictedDocumentsEndpoint(Database database) implements Endpoint {
   private static final List<Custody> CUSTODIES = List.of(Custody.values());
   private static final DocId BEFORE_ALL = new DocId("");
   private static final String STRING = "{\"type\":\"string\"}";
-  private static final String ANSWER_SCHEMA =
-      """
-      {"type":"object","properties":{"docIDs":{"type":"array","items":{"type":"string"}},
-      "next":{"type":"string"}}}\
-      """;
+
+  private record Page(@JsonProperty("docIDs") List<DocId> docIds, String next) {}
 
   /** A place among the markers, which are listed by their custody and then by DocID. */
   private record Position(int custody, DocId after) {
@@ -57,7 +54,7 @@ record EvictedDocumentsEndpoint(Database database) implements Endpoint {
             "List the evicted documents that have a marker")
         .query("collection", "the name of a collection; required", STRING)
         .queryOrEmpty("from", "the field next of the previous page")
-        .answers(ANSWER_SCHEMA)
+        .answers(Page.class)
         .codedErrors();
   }
 
@@ -79,14 +76,15 @@ record EvictedDocumentsEndpoint(Database database) implements Endpoint {
         List<DocId> shown =
             marked.stream().filter(it -> isShown(transaction, collection, it, principal)).toList();
         if (!shown.isEmpty()) { // The next position must not name a hidden document.
-          return page(shown, new Position(position.custody(), last(shown)).toText());
+          return Response.json(
+              new Page(shown, new Position(position.custody(), last(shown)).toText()));
         }
         position =
             marked.isEmpty()
                 ? new Position(position.custody() + 1, BEFORE_ALL)
                 : new Position(position.custody(), last(marked));
       }
-      return page(List.of(), "");
+      return Response.json(new Page(List.of(), ""));
     }
   }
 
@@ -110,11 +108,5 @@ record EvictedDocumentsEndpoint(Database database) implements Endpoint {
 
   private static DocId last(List<DocId> docIds) {
     return docIds.get(docIds.size() - 1);
-  }
-
-  private static Response page(List<DocId> docIds, String next) {
-    var json = new JsonWriter().beginObject().name("docIDs").beginArray();
-    docIds.forEach(docId -> json.string(docId.text()));
-    return Response.json(json.endArray().name("next").string(next).endObject());
   }
 }

@@ -1,38 +1,87 @@
 package io.defradb.http.endpoint.changes;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.defradb.acp.Principal;
 import io.defradb.db.feed.CollectionInfo;
 import io.defradb.db.feed.Feed;
 import io.defradb.db.feed.FeedInfo;
-import io.defradb.db.feed.Publication;
-import io.defradb.document.JsonWriter;
 import io.defradb.http.Endpoint;
 import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The HTTP endpoint {@code GET /api/v0/changes/info}, which returns the ID of the node's change
  * feed and its oldest and newest sequence numbers.
  */
 final class FeedInfoEndpoint implements Endpoint {
-  private static final String ANSWER_SCHEMA =
-      """
-      {"type":"object","properties":{"feedId":{"type":"string"},"oldestSeq":{"type":"integer"},
-      "newestSeq":{"type":"integer"},"oldestImageSeq":{"type":"integer"},
-      "restoredFrom":{"type":"object","additionalProperties":{"type":"integer"}},
-      "collections":{"type":"object"},"dropped":{"type":"array","items":{"type":"string"}},
-      "time":{"type":"string"}}}\
-      """;
 
   private static final String STRING = "{\"type\":\"string\"}";
   private static final int NAMES_MAX = 1000;
 
   private final Feed feed;
+
+  private record Description(
+      String feedId,
+      long oldestSeq,
+      long newestSeq,
+      long oldestImageSeq,
+      @JsonInclude(NON_EMPTY) Map<String, Long> restoredFrom,
+      @Nullable Map<String, CollectionBody> collections,
+      @Nullable Collection<String> dropped,
+      Instant time) {}
+
+  private record CollectionBody(
+      boolean exists,
+      boolean evicts,
+      boolean hidesDocuments,
+      boolean hidesFields,
+      @Nullable String reader,
+      String removals,
+      long versionSwitches,
+      boolean uniqueAmongGroups,
+      boolean hasKey,
+      List<String> fields,
+      List<Published> publications,
+      List<Published> otherPublications) {
+    static CollectionBody of(CollectionInfo it, String connector, Principal principal) {
+      String reader = principal.isAnonymous() ? "*" : principal.did();
+      return new CollectionBody(
+          it.exists(),
+          it.evicts(),
+          it.hidesDocuments(),
+          it.hidesFields(),
+          it.isProtected() ? reader : null,
+          it.removals(),
+          it.versionSwitches(),
+          it.isOfOneGroup(),
+          it.hasKey(),
+          it.fields(),
+          Published.of(it, connector::equals),
+          Published.of(it, Predicate.not(connector::equals)));
+    }
+  }
+
+  private record Published(
+      String topic, String derivedFeeds, boolean evicted, List<Long> erasedThrough) {
+    static List<Published> of(CollectionInfo collection, Predicate<String> hasConnector) {
+      return collection.publications().stream()
+          .filter(it -> hasConnector.test(it.connector()))
+          .map(it ->
+              new Published(it.topic(), it.derivedFeeds(), it.hasEvicted(), it.erasedThrough()))
+          .toList();
+    }
+  }
 
   FeedInfoEndpoint(Feed feed) {
     this.feed = feed;
@@ -51,7 +100,7 @@ final class FeedInfoEndpoint implements Endpoint {
             "connector",
             "the source connector whose publications or unread drops are listed",
             STRING)
-        .answers(ANSWER_SCHEMA)
+        .answers(Description.class)
         .codedErrors();
   }
 
@@ -63,65 +112,21 @@ final class FeedInfoEndpoint implements Endpoint {
     List<CollectionInfo> collections =
         names.isEmpty() ? List.of() : feed.collections(names, call.principal());
     FeedInfo info = feed.info();
-    var json = new JsonWriter().beginObject();
-    json.name("feedId").string(info.feedId()).name("oldestSeq").number(info.oldestSeq());
-    json.name("newestSeq").number(info.newestSeq());
-    json.name("oldestImageSeq").number(info.oldestImageSeq());
-    Map<String, Long> origins = feed.origins();
-    if (!origins.isEmpty()) {
-      json.name("restoredFrom").beginObject();
-      origins.forEach((feedId, seq) -> json.name(feedId).number(seq));
-      json.endObject();
-    }
     String connector = parameters.text("connector", "");
-    if (!names.isEmpty()) {
-      json.name("collections").beginObject();
-      collections.forEach(collection -> write(json, collection, connector, call.principal()));
-      json.endObject();
-    } else if (!connector.isEmpty()) {
-      json.name("dropped").beginArray();
-      feed.unreadDrops(connector, call.principal()).forEach(json::string);
-      json.endArray();
-    }
-    return Response.json(json.name("time").string(info.time().toString()).endObject());
-  }
-
-  private static void write(
-      JsonWriter json, CollectionInfo collection, String connector, Principal reader) {
-    json.name(collection.name()).beginObject().name("exists").bool(collection.exists());
-    json.name("evicts").bool(collection.evicts());
-    json.name("hidesDocuments").bool(collection.hidesDocuments());
-    json.name("hidesFields").bool(collection.hidesFields());
-    if (collection.isProtected()) {
-      json.name("reader").string(reader.isAnonymous() ? "*" : reader.did());
-    }
-    json.name("removals").string(collection.removals());
-    json.name("versionSwitches").number(collection.versionSwitches());
-    json.name("uniqueAmongGroups").bool(collection.isOfOneGroup());
-    json.name("hasKey").bool(collection.hasKey()).name("fields").beginArray();
-    collection.fields().forEach(json::string);
-    json.endArray();
-    write(json.name("publications"), collection.publications(), connector::equals);
-    write(
-        json.name("otherPublications"),
-        collection.publications(),
-        Predicate.not(connector::equals));
-    json.endObject();
-  }
-
-  private static void write(
-      JsonWriter json, List<Publication> publications, Predicate<String> hasConnector) {
-    json.beginArray();
-    for (Publication publication : publications) {
-      if (hasConnector.test(publication.connector())) {
-        json.beginObject().name("topic").string(publication.topic());
-        json.name("derivedFeeds").string(publication.derivedFeeds());
-        json.name("evicted").bool(publication.hasEvicted());
-        json.name("erasedThrough").beginArray();
-        publication.erasedThrough().forEach(seq -> json.number(seq));
-        json.endArray().endObject();
-      }
-    }
-    json.endArray();
+    Map<String, CollectionBody> byName = new LinkedHashMap<>();
+    collections.forEach(
+        it -> byName.put(it.name(), CollectionBody.of(it, connector, call.principal())));
+    return Response.json(
+        new Description(
+            info.feedId(),
+            info.oldestSeq(),
+            info.newestSeq(),
+            info.oldestImageSeq(),
+            feed.origins(),
+            names.isEmpty() ? null : byName,
+            names.isEmpty() && !connector.isEmpty()
+                ? feed.unreadDrops(connector, call.principal())
+                : null,
+            info.time()));
   }
 }

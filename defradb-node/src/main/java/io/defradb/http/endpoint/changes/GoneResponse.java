@@ -1,7 +1,6 @@
 package io.defradb.http.endpoint.changes;
 
 import io.defradb.db.feed.FeedGoneException;
-import io.defradb.document.JsonWriter;
 import io.defradb.http.Response;
 
 /**
@@ -11,12 +10,18 @@ import io.defradb.http.Response;
 final class GoneResponse {
   private static final int GONE = 410;
 
+  private record Gone(String error, String code, String feedId, long oldestSeq, long newestSeq) {}
+
   private GoneResponse() {}
 
   static Response of(FeedGoneException gone) {
-    var json = new JsonWriter().beginObject();
-    json.name("error").string(gone.getMessage()).name("code").string(gone.code().name());
-    json.name("feedId").string(gone.feedId()).name("oldestSeq").number(gone.oldestSeq());
-    return Response.json(GONE, json.name("newestSeq").number(gone.newestSeq()).endObject());
+    return Response.json(
+        GONE,
+        new Gone(
+            gone.getMessage(),
+            gone.code().name(),
+            gone.feedId(),
+            gone.oldestSeq(),
+            gone.newestSeq()));
   }
 }

@@ -1,5 +1,9 @@
 package io.defradb.http.endpoint.changes;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.defradb.acp.DocumentAccess.Permission;
 import io.defradb.acp.Principal;
 import io.defradb.db.Database;
@@ -12,7 +16,6 @@ import io.defradb.db.local.RecordKind;
 import io.defradb.db.retention.marker.DocumentMarkers;
 import io.defradb.db.retention.marker.Eviction;
 import io.defradb.document.DocId;
-import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.http.Endpoint;
@@ -20,9 +23,10 @@ import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
-import io.defradb.json.JsonShape;
+import io.defradb.json.Selector;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -32,17 +36,14 @@ import org.jspecify.annotations.Nullable;
  */
 record LookupEndpoint(Feed feed, Database database) implements Endpoint {
   private static final int DOCUMENTS_MAX = 1_000;
-  private static final JsonShape SHAPE =
-      JsonShape.of("http.lookupRequest").text("collection").texts("docIDs").selecting("collection");
-  private static final String ANSWER_SCHEMA =
-      """
-      {"type":"object","properties":{"feedId":{"type":"string"},"seq":{"type":"integer"},
-      "documents":{"type":"array","items":{"type":"object","properties":{
-      "state":{"type":"string"},"heads":{"type":"array","items":{"type":"string"}},
-      "seq":{"type":"integer"},"live":{"type":"boolean"}}}}}}\
-      """;
 
-  private record Found(String state, List<Cid> heads, long seq, boolean isLive) {
+  private record LookupRequest(
+      @Selector String collection, @JsonProperty("docIDs") List<String> docIds) {}
+
+  private record Lookup(String feedId, long seq, List<Found> documents) {}
+
+  private record Found(
+      String state, List<Cid> heads, long seq, @JsonInclude(NON_DEFAULT) boolean isLive) {
     Found(String state, List<Cid> heads, long seq) {
       this(state, heads, seq, false);
     }
@@ -56,16 +57,16 @@ record LookupEndpoint(Feed feed, Database database) implements Endpoint {
             "changes_lookup",
             "changes",
             "Return the states and latest commits of documents, also of removed ones")
-        .jsonBody(SHAPE)
-        .answers(ANSWER_SCHEMA)
+        .jsonBody(LookupRequest.class)
+        .answers(Lookup.class)
         .codedErrors();
   }
 
   @Override
   public Response handle(HttpCall call) {
-    var body = call.bodyJson(SHAPE);
-    String name = body.text("collection");
-    List<String> docIds = body.texts("docIDs");
+    var body = call.bodyJson(LookupRequest.class);
+    String name = body.collection();
+    List<String> docIds = body.docIds();
     if (docIds.size() > DOCUMENTS_MAX) {
       throw new DefraException(ErrorCode.TOO_LARGE, "too many documents", "Max", DOCUMENTS_MAX);
     }
@@ -78,14 +79,13 @@ record LookupEndpoint(Feed feed, Database database) implements Endpoint {
       var lacking =
           new Found(
               mayHaveLost(transaction, collection, info) ? "unknown" : "absent", List.of(), 0);
-      var json = new JsonWriter().beginObject().name("feedId").string(feed.id());
-      json.name("seq").number(transaction.log().newestSeq()).name("documents").beginArray();
+      List<Found> documents = new ArrayList<>();
       for (String docId : docIds) {
         Found found =
             collection == null ? null : find(transaction, collection, new DocId(docId), principal);
-        write(found == null ? lacking : found, json);
+        documents.add(found == null ? lacking : found);
       }
-      return Response.json(json.endArray().endObject());
+      return Response.json(new Lookup(feed.id(), transaction.log().newestSeq(), documents));
     }
   }
 
@@ -129,15 +129,5 @@ record LookupEndpoint(Feed feed, Database database) implements Endpoint {
         .tip(collection, docId)
         .map(tip -> new Found(document.isDeleted() ? "deleted" : "present", tip.heads(), tip.seq()))
         .orElseThrow(() -> new DefraException(ErrorCode.CORRUPT, "a document has no heads"));
-  }
-
-  private static void write(Found found, JsonWriter json) {
-    json.beginObject().name("state").string(found.state()).name("heads").beginArray();
-    found.heads().forEach(head -> json.string(head.toString()));
-    json.endArray().name("seq").number(found.seq());
-    if (found.isLive()) {
-      json.name("live").bool(true);
-    }
-    json.endObject();
   }
 }

@@ -1,13 +1,11 @@
 package io.defradb.http.endpoint.changes;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.acp.NodeAccess.Permission;
 import io.defradb.db.feed.Deliveries.Delivered;
 import io.defradb.db.feed.DeliveryReport;
 import io.defradb.db.feed.Feed;
 import io.defradb.db.feed.FeedGoneException;
 import io.defradb.db.feed.Publication;
-import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.http.Endpoint;
@@ -15,17 +13,19 @@ import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
-import io.defradb.json.JsonMembers;
-import io.defradb.json.JsonShape;
-import io.defradb.json.JsonType;
+import io.defradb.json.Required;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The HTTP endpoint {@code PUT /api/v0/changes/consumers/{name}}, which registers a change feed
@@ -33,36 +33,36 @@ import java.util.Set;
  * changes.
  */
 final class PutConsumerEndpoint implements Endpoint {
-  private static final JsonShape DELIVERY =
-      JsonShape.of("http.delivery")
-          .text("connector")
-          .integer("shardCount")
-          .with("shards", new JsonType.ListOf(JsonType.Simple.INTEGER))
-          .integer("readSeq")
-          .text("readTime")
-          .named(
-              "collections",
-              JsonShape.of("http.delivered")
-                  .integer("afterSeq")
-                  .integer("throughSeq")
-                  .text("obstacle")
-                  .object(
-                      "publication",
-                      JsonShape.of("http.publication")
-                          .text("topic")
-                          .text("obstacle")
-                          .text("derivedFeeds")
-                          .text("addressing")
-                          .flag("evicted")
-                          .with("erasedThrough", new JsonType.ListOf(JsonType.Simple.INTEGER))));
-  private static final JsonShape SHAPE =
-      JsonShape.of("http.consumerRequest")
-          .text("feedId")
-          .integer("seq")
-          .integer("ttlSeconds")
-          .object("delivery", DELIVERY);
 
   private final Feed feed;
+
+  private record ConsumerRequest(
+      @Required String feedId,
+      @Required @Nullable Long seq,
+      @Required @Nullable Long ttlSeconds,
+      @Nullable Delivery delivery) {}
+
+  private record Delivery(
+      String connector,
+      @Nullable Long shardCount,
+      List<Long> shards,
+      long readSeq,
+      String readTime,
+      SortedMap<String, Range> collections) {}
+
+  private record Range(
+      @Nullable Long afterSeq,
+      @Nullable Long throughSeq,
+      String obstacle,
+      @Nullable Published publication) {}
+
+  private record Published(
+      @Nullable String topic,
+      String obstacle,
+      String derivedFeeds,
+      String addressing,
+      boolean evicted,
+      List<Long> erasedThrough) {}
 
   PutConsumerEndpoint(Feed feed) {
     this.feed = feed;
@@ -78,63 +78,66 @@ final class PutConsumerEndpoint implements Endpoint {
             "changes",
             "Retain document images from an entry on, for a limited time")
         .pathParameter("name", "the consumer's name", "{\"type\":\"string\"}")
-        .jsonBody(SHAPE.requiring("feedId", "seq", "ttlSeconds"))
+        .jsonBody(ConsumerRequest.class)
+        .answers(ListConsumersEndpoint.Consumer.class)
         .codedErrors();
   }
 
   @Override
   public Response handle(HttpCall call) {
     call.requireNoTransaction();
-    JsonMembers body = call.bodyJson(SHAPE);
-    JsonMembers delivery = body.isSet("delivery") ? new JsonMembers(body.get("delivery")) : null;
-    DeliveryReport report = delivery == null ? null : report(body.text("feedId"), delivery);
+    ConsumerRequest body = call.bodyJson(ConsumerRequest.class);
+    Delivery delivery = body.delivery();
+    DeliveryReport report = delivery == null ? null : report(body.feedId(), delivery);
     try {
       var feedConsumer =
           feed.register(
               call.pathParameter("name"),
-              body.text("feedId"),
-              number(body, "seq"),
-              Duration.ofSeconds(number(body, "ttlSeconds")),
+              body.feedId(),
+              required(body.seq(), "seq"),
+              Duration.ofSeconds(required(body.ttlSeconds(), "ttlSeconds")),
               report,
               delivery == null ? new Feed.Start.After(0) : read(delivery));
       if (delivery != null && report != null) {
         feed.notePublications(publications(delivery, report, feedConsumer.seq()));
       }
-      return Response.json(ListConsumersEndpoint.write(new JsonWriter(), feedConsumer, feed));
+      return Response.json(ListConsumersEndpoint.Consumer.of(feedConsumer, feed));
     } catch (FeedGoneException gone) {
       return GoneResponse.of(gone);
     }
   }
 
-  private static DeliveryReport report(String feedId, JsonMembers delivery) {
-    Set<Integer> shards = new HashSet<>();
-    delivery.get("shards").forEach(shard -> shards.add(smallNumber(shard)));
-    return new DeliveryReport(
-        delivery.text("connector"),
-        feedId,
-        smallNumber(delivery.get("shardCount")),
-        shards,
-        delivery.map(
-            "collections",
-            range ->
+  private static DeliveryReport report(String feedId, Delivery delivery) {
+    Map<String, Delivered> ranges = new TreeMap<>();
+    delivery
+        .collections()
+        .forEach((name, it) ->
+            ranges.put(
+                name,
                 new Delivered(
-                    number(range, "afterSeq"),
-                    number(range, "throughSeq"),
-                    range.text("obstacle"))));
+                    required(it.afterSeq(), "afterSeq"),
+                    required(it.throughSeq(), "throughSeq"),
+                    it.obstacle())));
+    Set<Integer> shards =
+        delivery.shards().stream()
+            .map(PutConsumerEndpoint::smallNumber)
+            .collect(Collectors.toSet());
+    return new DeliveryReport(
+        delivery.connector(), feedId, smallNumber(delivery.shardCount()), shards, ranges);
   }
 
   /** Parses the publications. A new one waits only for the erasures after {@code seq}. */
   private static List<Publication> publications(
-      JsonMembers delivery, DeliveryReport report, long seq) {
+      Delivery delivery, DeliveryReport report, long seq) {
     List<Publication> publications = new ArrayList<>();
     delivery
-        .map("collections", range -> new JsonMembers(range.get("publication")))
-        .forEach((collection, given) -> {
-          if (!given.isSet("topic")) {
+        .collections()
+        .forEach((collection, range) -> {
+          Published given = range.publication();
+          if (given == null || given.topic() == null) {
             return;
           }
-          List<Long> positions = new ArrayList<>();
-          given.get("erasedThrough").forEach(position -> positions.add(position.asLong()));
+          List<Long> positions = given.erasedThrough();
           if (positions.size() != report.shardCount()
               || Collections.min(positions) < Publication.UNPUBLISHED) {
             throw new DefraException(
@@ -145,39 +148,38 @@ final class PutConsumerEndpoint implements Endpoint {
               new Publication(
                   collection,
                   report.connector(),
-                  given.text("topic"),
-                  given.text("obstacle"),
-                  given.text("derivedFeeds"),
+                  given.topic(),
+                  given.obstacle(),
+                  given.derivedFeeds(),
                   positions,
                   seq,
                   false,
-                  given.text("addressing"),
-                  given.get("evicted").asBoolean()));
+                  given.addressing(),
+                  given.evicted()));
         });
     return publications;
   }
 
   /** Returns -1, which a report rejects, for anything but an integer of 32 bits. */
-  private static int smallNumber(JsonNode value) {
-    return value.canConvertToInt() ? value.intValue() : -1;
+  private static int smallNumber(@Nullable Long value) {
+    return value != null && value == value.intValue() ? value.intValue() : -1;
   }
 
-  private static Feed.Start.After read(JsonMembers delivery) {
-    String time = delivery.text("readTime");
+  private static Feed.Start.After read(Delivery delivery) {
+    String time = delivery.readTime();
     try {
-      return new Feed.Start.After(
-          delivery.longInteger("readSeq"), time.isEmpty() ? null : Instant.parse(time));
+      return new Feed.Start.After(delivery.readSeq(), time.isEmpty() ? null : Instant.parse(time));
     } catch (DateTimeParseException e) {
       throw new DefraException(
           ErrorCode.INVALID_ARGUMENT, "readTime must be a time in RFC 3339", e);
     }
   }
 
-  private static long number(JsonMembers body, String name) {
-    if (!body.isSet(name)) {
+  private static long required(@Nullable Long value, String name) {
+    if (value == null) {
       throw new DefraException(
           ErrorCode.INVALID_ARGUMENT, "field must be an integer", "Name", name);
     }
-    return body.longInteger(name);
+    return value;
   }
 }

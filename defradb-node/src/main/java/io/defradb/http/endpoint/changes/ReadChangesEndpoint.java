@@ -36,25 +36,6 @@ final class ReadChangesEndpoint implements Endpoint {
   private static final long HEARTBEAT_MILLIS = 5000;
   private static final long TIMEOUT_MILLIS = 30_000;
 
-  private static final String ANSWER_SCHEMA =
-      """
-      {"type":"object","properties":{"feedId":{"type":"string"},"lastSeq":{"type":"integer"},
-      "lastTime":{"type":"string"},"newestSeq":{"type":"integer"},
-      "results":{"type":"array","items":{"type":"object","properties":{
-      "seq":{"type":"integer"},"txn":{"type":"object","properties":{"id":{"type":"integer"},
-      "index":{"type":"integer"},"size":{"type":"integer"}}},"kind":{"type":"string"},
-      "op":{"type":"string"},"cid":{"type":"string"},"docID":{"type":"string"},
-      "collection":{"type":"string"},"collectionID":{"type":"string"},
-      "schemaVersionID":{"type":"string"},"fields":{"type":"array","items":{"type":"string"}},
-      "height":{"type":"integer"},"heads":{"type":"array","items":{"type":"string"}},
-      "time":{"type":"string"},"origin":{"type":"object"},"signer":{"type":"string"},"user":{"type":"string"},
-      "deleted":{"type":"boolean"},"waitingForKey":{"type":"boolean"},"winner":{"type":"string"},
-      "conflicts":{"type":"array","items":{"type":"object"}},
-      "before":{"type":"object","nullable":true},"after":{"type":"object","nullable":true},
-      "delta":{"type":"object"},"block":{"type":"string"},"signature":{"type":"string"},
-      "fieldBlocks":{"type":"array","items":{"type":"object"}}}}}}}\
-      """;
-
   private final Feed feed;
   private final GraphqlParser graphqlParser;
   private final InstantSource clock;
@@ -119,7 +100,7 @@ final class ReadChangesEndpoint implements Endpoint {
             "include",
             "any of before, after, delta, block, fields, signature, conflicts, transitions",
             STRING)
-        .answers(ANSWER_SCHEMA)
+        .answers(FeedBodies.Page.class)
         .codedErrors();
   }
 

@@ -28,17 +28,6 @@ final class SnapshotEndpoint implements Endpoint {
   private static final String OMISSIONS = "omissions";
   private static final int NAMES_MAX = 1000;
 
-  private static final String LINE_SCHEMA =
-      """
-      {"type":"object","properties":{"feedId":{"type":"string"},"seq":{"type":"integer"},
-      "collection":{"type":"string"},"collectionID":{"type":"string"},
-      "schemaVersionID":{"type":"string"},"docID":{"type":"string"},"cid":{"type":"string"},
-      "height":{"type":"integer"},"heads":{"type":"array","items":{"type":"string"}},
-      "document":{"type":"object"},"op":{"type":"string"},"before":{"type":"object"},
-      "end":{"type":"boolean"},"count":{"type":"integer"},"lacksDocuments":{"type":"boolean"},
-      "hiddenFields":{"type":"array","items":{"type":"string"}}}}\
-      """;
-
   private final Feed feed;
   private final GraphqlParser graphqlParser;
 
@@ -67,7 +56,7 @@ final class SnapshotEndpoint implements Endpoint {
             OMISSIONS,
             "report what is hidden or evicted in the last line",
             "{\"type\":\"boolean\"}")
-        .answers(ReadChangesEndpoint.LINES, LINE_SCHEMA)
+        .answers(ReadChangesEndpoint.LINES, FeedBodies.SnapshotLine.class)
         .codedErrors();
   }
 

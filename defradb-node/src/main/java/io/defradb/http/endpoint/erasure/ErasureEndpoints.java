@@ -1,9 +1,9 @@
 package io.defradb.http.endpoint.erasure;
 
 import io.defradb.acp.NodeAccess.Permission;
+import io.defradb.db.erasure.ErasurePreview;
 import io.defradb.db.erasure.ErasureStatus;
 import io.defradb.db.erasure.Erasures;
-import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.graphql.execution.FilterText;
@@ -13,7 +13,9 @@ import io.defradb.http.LocalAdministration;
 import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
-import io.defradb.json.JsonShape;
+import io.defradb.http.endpoint.erasure.ErasureBodies.ByIds;
+import io.defradb.http.endpoint.erasure.ErasureBodies.Order;
+import io.defradb.http.endpoint.erasure.ErasureBodies.Selection;
 import io.defradb.libp2p.peer.PeerId;
 import java.util.List;
 import java.util.Objects;
@@ -27,10 +29,6 @@ public final class ErasureEndpoints {
 
   private static final int PAGE = 100;
   private static final String TEXT = "{\"type\":\"string\"}";
-  private static final JsonShape BY_IDS =
-      JsonShape.of("selection").text("collection").texts("docIDs").requiring("collection");
-  private static final JsonShape SELECTION =
-      BY_IDS.with("filter", JsonShape.OBJECT_OR_TEXT).selecting("filter");
 
   private final Erasures erasures;
   private final Semaphore running = new Semaphore(RUNNING_MAX);
@@ -58,38 +56,37 @@ public final class ErasureEndpoints {
     return List.of(
         limited(
             operation(Method.POST, "/preview", "preview", "Show what an erasure would remove")
-                .jsonBody(SELECTION)
-                .answers(ErasureJson.PREVIEW),
+                .jsonBody(Selection.class)
+                .answers(ErasurePreview.class),
             this::preview),
         limited(
             operation(Method.POST, "/orders", "order", "Erase documents from all nodes")
                 .query(
                     "force", "Also name documents that this node lacks", "{\"type\":\"boolean\"}")
-                .jsonBody(BY_IDS)
-                .answers(ErasureJson.STATUS),
+                .jsonBody(ByIds.class)
+                .answers(OrderStatusBody.class),
             this::order),
         limited(
             operation(Method.GET, "/orders", "list", "List up to 100 orders, sorted by ID")
                 .queryOrEmpty("after", "The last order of the previous page")
-                .answers("{\"type\":\"array\",\"items\":" + ErasureJson.STATUS + "}"),
+                .answersListOf(OrderStatusBody.class),
             this::list),
         new Route(
             ofOrder("", "status", "Show which nodes have confirmed an order")
-                .answers(ErasureJson.STATUS),
-            call -> Response.json(status(erasures.status(call.pathParameter("id"))))),
+                .answers(OrderStatusBody.class),
+            call -> status(erasures.status(call.pathParameter("id")))),
         new Route(
-            ofOrder("/export", "export", "Return an order with its DocIDs")
-                .answers(ErasureBody.ORDER.schema()),
-            call -> Response.json(ErasureJson.order(erasures.export(call.pathParameter("id"))))),
+            ofOrder("/export", "export", "Return an order with its DocIDs").answers(Order.class),
+            call -> Response.json(Order.of(erasures.export(call.pathParameter("id"))))),
         limited(
             operation(Method.POST, "/import", "import", "Carry out an exported order")
-                .jsonBody(ErasureBody.ORDER)
-                .answers(ErasureJson.STATUS),
-            call -> status(erasures.repeat(ErasureBody.order(call.bodyJson()), call.principal()))),
+                .jsonBody(Order.class)
+                .answers(OrderStatusBody.class),
+            this::repeat),
         new Route(
             operation(Method.GET, "/peers", "peers", "List the trusted and the known peers")
-                .answers(ErasureJson.PEERS),
-            call -> Response.json(ErasureJson.peers(erasures.peers()))),
+                .answers(Erasures.Peers.class),
+            call -> Response.json(erasures.peers())),
         new Route(
             ofPeer(Method.PUT, "trust", "Accept all orders of a peer"),
             call -> {
@@ -128,7 +125,7 @@ public final class ErasureEndpoints {
     return PeerId.parse(call.pathParameter("peer")).toString();
   }
 
-  private Route limited(Operation operation, Function<HttpCall, JsonWriter> handler) {
+  private Route limited(Operation operation, Function<HttpCall, Response> handler) {
     return new Route(
         operation,
         call -> {
@@ -136,42 +133,42 @@ public final class ErasureEndpoints {
             throw new DefraException(ErrorCode.BUSY, "too many erasures are running, try again");
           }
           try {
-            return Response.json(handler.apply(call));
+            return handler.apply(call);
           } finally {
             running.release();
           }
         });
   }
 
-  private JsonWriter preview(HttpCall call) {
-    var body = ErasureBody.of(call.bodyJson(), SELECTION);
-    String collection = body.text("collection");
-    if (body.json().has("filter") == body.json().has("docIDs")) {
-      throw ErasureBody.invalid("select the documents either by docIDs or by a filter");
-    }
-    return ErasureJson.preview(
-        body.json().has("filter")
+  private Response preview(HttpCall call) {
+    Selection body = ErasureBodies.read(call.bodyJson(), Selection.class);
+    return Response.json(
+        body.filter() == null
             ? erasures.preview(
-                collection, FilterText.toJson(body.json().get("filter")), call.principal())
-            : erasures.preview(collection, body.docIds(), call.principal()));
+                body.collection(), Objects.requireNonNull(body.docIds()), call.principal())
+            : erasures.preview(
+                body.collection(), FilterText.toJson(body.filter()), call.principal()));
   }
 
-  private JsonWriter order(HttpCall call) {
-    var body = ErasureBody.of(call.bodyJson(), BY_IDS);
+  private Response order(HttpCall call) {
+    ByIds body = ErasureBodies.read(call.bodyJson(), ByIds.class);
     return status(
         erasures.order(
-            body.text("collection"), body.docIds(), call.principal(), call.queryFlag("force")));
+            body.collection(), body.docIds(), call.principal(), call.queryFlag("force")));
   }
 
-  private JsonWriter list(HttpCall call) {
-    var json = new JsonWriter().beginArray();
-    erasures
-        .list(Objects.requireNonNullElse(call.query("after"), ""), PAGE)
-        .forEach(status -> ErasureJson.status(json, status, false));
-    return json.endArray();
+  private Response repeat(HttpCall call) {
+    Order body = ErasureBodies.read(call.bodyJson(), Order.class);
+    return status(erasures.repeat(body.toOrder(), call.principal()));
   }
 
-  private static JsonWriter status(ErasureStatus status) {
-    return ErasureJson.status(new JsonWriter(), status, true);
+  private Response list(HttpCall call) {
+    String after = Objects.requireNonNullElse(call.query("after"), "");
+    return Response.json(
+        erasures.list(after, PAGE).stream().map(it -> OrderStatusBody.of(it, false)).toList());
+  }
+
+  private static Response status(ErasureStatus status) {
+    return Response.json(OrderStatusBody.of(status, true));
   }
 }

@@ -1,20 +1,22 @@
 package io.defradb.http.endpoint.fleet;
 
-import io.defradb.document.JsonWriter;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.fleet.FleetCheck;
 import io.defradb.fleet.FleetCheck.Comparison;
 import io.defradb.http.Response;
-import io.defradb.json.JsonMembers;
-import io.defradb.json.JsonShape;
-import io.defradb.json.JsonType;
+import io.defradb.json.Selector;
 import io.defradb.replication.CheckReport;
 import io.defradb.replication.CheckReport.Finding;
 import io.defradb.replication.CheckReport.Kind;
+import java.util.EnumMap;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.Map;
+import java.util.SortedMap;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Defines the HTTP operation {@code POST /api/v0/fleet/check}, which compares what the members
@@ -23,38 +25,64 @@ import java.util.function.ToLongFunction;
 final class CheckRoute {
   private static final int LISTED_MAX = 10_000;
 
-  private static final JsonShape REQUEST =
-      JsonShape.of("http.checkRequest")
-          .texts("members")
-          .with("labels", new JsonType.MapOf(JsonType.Simple.TEXT))
-          .texts("collections")
-          .flag("repair")
-          .integer("limit")
-          .selecting("members", "labels", "collections");
+  private record CheckRequest(
+      @Selector List<String> members,
+      @Selector SortedMap<String, String> labels,
+      @Selector List<String> collections,
+      boolean repair,
+      @Nullable Long limit) {}
 
-  private static final String SUMMARY =
-      """
-      "result":{"type":"string","enum":["equal","unverified","different"]},
-      "counts":{"type":"object","properties":{"lost":{"type":"integer"},"missing":{"type":"integer"},
-      "different":{"type":"integer"},"unapplied":{"type":"integer"},"unverified":{"type":"integer"},
-      "overdue":{"type":"integer"},"pending":{"type":"integer"}}},"repaired":{"type":"integer"}\
-      """;
+  private record CheckBody(
+      @JsonUnwrapped Summary summary, List<String> absentHubs, List<ComparisonBody> comparisons) {
+    static CheckBody of(FleetCheck check) {
+      return new CheckBody(
+          Summary.of(check.result(), check::count, check.repaired()),
+          check.absentHubs(),
+          check.comparisons().stream().map(ComparisonBody::of).toList());
+    }
+  }
 
-  private static final String RESULT =
-      """
-      {"type":"object","properties":{SUMMARY,"absentHubs":{"type":"array","items":{"type":"string"}},
-      "comparisons":{"type":"array","items":{"type":"object","properties":{
-      "member":{"type":"string"},"hub":{"type":"string"},"collection":{"type":"string"},
-      "documents":{"type":"integer"},SUMMARY,
-      "findings":{"type":"array","items":{"type":"object","properties":{"docId":{"type":"string"},
-      "kind":{"type":"string"},"at":{"type":"array","items":{"type":"string"}},
-      "memberHeads":{"type":"array","items":{"type":"string"}},
-      "hubHeads":{"type":"array","items":{"type":"string"}},"detail":{"type":"string"}}}},
-      "unverified":{"type":"array","items":{"type":"object","properties":{"cause":{"type":"string",
-      "enum":["expired_markers","removed_history","overdue","silent","old_version","unsupported",
-      "failed"]},"detail":{"type":"string"}}}}}}}}}\
-      """
-          .replace("SUMMARY", SUMMARY);
+  private record Summary(FleetCheck.Result result, Map<Kind, Long> counts, long repaired) {
+    static Summary of(FleetCheck.Result result, ToLongFunction<Kind> count, long repaired) {
+      Map<Kind, Long> counts = new EnumMap<>(Kind.class);
+      Stream.of(Kind.values()).forEach(kind -> counts.put(kind, count.applyAsLong(kind)));
+      return new Summary(result, counts, repaired);
+    }
+  }
+
+  private record ComparisonBody(
+      String member,
+      String hub,
+      String collection,
+      long documents,
+      @JsonUnwrapped Summary summary,
+      List<FindingBody> findings,
+      List<CheckReport.Unverified> unverified) {
+    static ComparisonBody of(Comparison comparison) {
+      CheckReport report = comparison.report();
+      return new ComparisonBody(
+          comparison.member(),
+          comparison.hub(),
+          report.collection(),
+          report.documents(),
+          Summary.of(comparison.result(), report::count, report.repaired()),
+          report.findings().stream().map(it -> FindingBody.of(comparison, it)).toList(),
+          report.unverified());
+    }
+  }
+
+  private record FindingBody(
+      String docId,
+      Kind kind,
+      List<String> at,
+      List<String> memberHeads,
+      List<String> hubHeads,
+      String detail) {
+    static FindingBody of(Comparison comparison, Finding it) {
+      return new FindingBody(
+          it.docId(), it.kind(), lacking(comparison, it), it.here(), it.there(), it.detail());
+    }
+  }
 
   private CheckRoute() {}
 
@@ -62,67 +90,22 @@ final class CheckRoute {
     return List.of(
         new FleetRoute(
             FleetRoute.post("/fleet/check", "fleet_check", "Compare what the members hold")
-                .jsonBody(REQUEST)
-                .answers(RESULT),
+                .jsonBody(CheckRequest.class)
+                .answers(CheckBody.class),
             (fleet, call) ->
                 new Response.Async(
-                    call.cancellable(fleet.check(request(call.bodyJson(REQUEST))))
-                        .thenApply(CheckRoute::response))));
+                    call.cancellable(fleet.check(request(call.bodyJson(CheckRequest.class))))
+                        .thenApply(check -> Response.json(CheckBody.of(check))))));
   }
 
-  private static FleetCheck.Request request(JsonMembers body) {
-    var labels = new TreeMap<String, String>();
-    body.get("labels")
-        .properties()
-        .forEach(label -> labels.put(label.getKey(), label.getValue().asText("")));
-    long limit = body.isSet("limit") ? body.longInteger("limit") : FleetCheck.Request.LISTED;
+  private static FleetCheck.Request request(CheckRequest body) {
+    long limit = body.limit() == null ? FleetCheck.Request.LISTED : body.limit();
     if (limit < 0 || limit > LISTED_MAX) {
       throw new DefraException(
           ErrorCode.INVALID_ARGUMENT, "the limit is out of range", "Max", LISTED_MAX);
     }
     return new FleetCheck.Request(
-        body.texts("members"), labels, body.texts("collections"), body.flag("repair"), (int) limit);
-  }
-
-  private static Response response(FleetCheck check) {
-    var json = new JsonWriter().beginObject();
-    writeSummary(json, check.result(), check::count, check.repaired());
-    write(json.name("absentHubs"), check.absentHubs());
-    json.name("comparisons").beginArray();
-    check.comparisons().forEach(comparison -> write(json, comparison));
-    return Response.json(json.endArray().endObject());
-  }
-
-  private static void writeSummary(
-      JsonWriter json, FleetCheck.Result result, ToLongFunction<Kind> counts, long repaired) {
-    json.name("result").string(result.label()).name("counts").beginObject();
-    for (Kind kind : Kind.values()) {
-      json.name(kind.label()).number(counts.applyAsLong(kind));
-    }
-    json.endObject().name("repaired").number(repaired);
-  }
-
-  private static void write(JsonWriter json, Comparison comparison) {
-    CheckReport report = comparison.report();
-    json.beginObject().name("member").string(comparison.member());
-    json.name("hub").string(comparison.hub()).name("collection").string(report.collection());
-    json.name("documents").number(report.documents());
-    writeSummary(json, comparison.result(), report::count, report.repaired());
-    json.name("findings").beginArray();
-    for (Finding finding : report.findings()) {
-      json.beginObject().name("docId").string(finding.docId());
-      json.name("kind").string(finding.kind().label());
-      write(json.name("at"), lacking(comparison, finding));
-      write(json.name("memberHeads"), finding.here());
-      write(json.name("hubHeads"), finding.there());
-      json.name("detail").string(finding.detail()).endObject();
-    }
-    json.endArray().name("unverified").beginArray();
-    for (CheckReport.Unverified part : report.unverified()) {
-      json.beginObject().name("cause").string(part.cause().label());
-      json.name("detail").string(part.detail()).endObject();
-    }
-    json.endArray().endObject();
+        body.members(), body.labels(), body.collections(), body.repair(), (int) limit);
   }
 
   private static List<String> lacking(Comparison comparison, Finding finding) {
@@ -131,11 +114,5 @@ final class CheckRoute {
       case THERE -> List.of(comparison.hub());
       case BOTH -> List.of(comparison.member(), comparison.hub());
     };
-  }
-
-  private static void write(JsonWriter json, List<String> strings) {
-    json.beginArray();
-    strings.forEach(json::string);
-    json.endArray();
   }
 }

@@ -1,6 +1,5 @@
 package io.defradb.http.endpoint.fleet;
 
-import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.fleet.Plan;
@@ -11,14 +10,6 @@ import java.util.List;
 /** Defines the HTTP operations that plan and apply the text of a {@code fleet.yaml}. */
 final class DescriptionRoutes {
   private static final String YAML = "{\"type\":\"string\",\"description\":\"A fleet.yaml\"}";
-  private static final String PLAN =
-      """
-      {"type":"object","properties":{"fleet":{"type":"string"},"number":{"type":"integer"},
-      "steps":{"type":"array","items":{"type":"string"}},
-      "warnings":{"type":"array","items":{"type":"string"}},\
-      """
-          + StrandingJson.STRANDINGS
-          + "}}";
 
   private DescriptionRoutes() {}
 
@@ -27,8 +18,8 @@ final class DescriptionRoutes {
         new FleetRoute(
             FleetRoute.post("/fleet/plan", "fleet_plan", "List the changes that a file would make")
                 .textBody(YAML)
-                .answers(PLAN),
-            (fleet, call) -> response(fleet.plan(call.bodyText(), call.principal()))),
+                .answers(Plan.class),
+            (fleet, call) -> Response.json(fleet.plan(call.bodyText(), call.principal()))),
         new FleetRoute(
             FleetRoute.post("/fleet/apply", "fleet_apply", "Create the fleet, or roll out a change")
                 .query(
@@ -40,14 +31,14 @@ final class DescriptionRoutes {
                     "Proceed even if undelivered writes are stranded",
                     "{\"type\":\"boolean\"}")
                 .textBody(YAML)
-                .answers(PLAN),
+                .answers(Plan.class),
             (fleet, call) ->
-                response(
+                Response.json(
                     fleet.apply(
                         call.bodyText(),
                         number(call),
                         call.principal(),
-                        StrandingJson.confirmation(call.queryFlag("confirm"), false)))));
+                        MemberRoutes.confirmation(call.queryFlag("confirm"), false)))));
   }
 
   private static long number(HttpCall call) {
@@ -57,14 +48,5 @@ final class DescriptionRoutes {
           ErrorCode.INVALID_ARGUMENT, "number must be the number of a plan", "Number", number);
     }
     return number == null ? 0 : Long.parseLong(number);
-  }
-
-  private static Response response(Plan plan) {
-    var json = new JsonWriter().beginObject().name("fleet").string(plan.fleet());
-    json.name("number").number(plan.number()).name("steps").beginArray();
-    plan.steps().forEach(json::string);
-    json.endArray().name("warnings").beginArray();
-    plan.warnings().forEach(json::string);
-    return StrandingJson.finish(json.endArray(), plan.strandings());
   }
 }

@@ -1,10 +1,8 @@
 package io.defradb.http.endpoint.fleet;
 
-import io.defradb.document.JsonWriter;
 import io.defradb.fleet.Fleet;
-import io.defradb.http.HttpCall;
 import io.defradb.http.Response;
-import io.defradb.json.JsonShape;
+import io.defradb.json.Required;
 import java.util.List;
 import java.util.function.BiConsumer;
 
@@ -13,9 +11,7 @@ import java.util.function.BiConsumer;
  * URL and no cache.
  */
 final class KeyRoutes {
-  private static final JsonShape SHAPE = JsonShape.of("http.fleetKey").text("key");
-  private static final String KEY =
-      "{\"type\":\"object\",\"required\":[\"key\"],\"properties\":{\"key\":{\"type\":\"string\"}}}";
+  private record FleetKey(@Required String key) {}
 
   private KeyRoutes() {}
 
@@ -23,8 +19,8 @@ final class KeyRoutes {
     return List.of(
         new FleetRoute(
             FleetRoute.post("/fleet/key/export", "fleet_key_export", "Get the fleet's private key")
-                .answers(KEY),
-            KeyRoutes::export),
+                .answers(FleetKey.class),
+            (fleet, call) -> Response.json(new FleetKey(fleet.exportKey()))),
         withKey("remove", "Delete the fleet's key from this hub, given a copy", Fleet::removeKey),
         withKey("import", "Store the fleet's key on this hub", Fleet::importKey),
         new FleetRoute(
@@ -35,17 +31,12 @@ final class KeyRoutes {
             }));
   }
 
-  private static Response export(Fleet fleet, HttpCall call) {
-    return Response.json(
-        new JsonWriter().beginObject().name("key").string(fleet.exportKey()).endObject());
-  }
-
   private static FleetRoute withKey(String verb, String summary, BiConsumer<Fleet, String> action) {
     return new FleetRoute(
         FleetRoute.post("/fleet/key/" + verb, "fleet_key_" + verb, summary)
-            .jsonBody(SHAPE.requiring("key")),
+            .jsonBody(FleetKey.class),
         (fleet, call) -> {
-          action.accept(fleet, call.bodyJson(SHAPE).text("key").strip());
+          action.accept(fleet, call.bodyJson(FleetKey.class).key().strip());
           return Response.empty();
         });
   }

@@ -10,9 +10,9 @@ import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
-import io.defradb.json.JsonMembers;
-import io.defradb.json.JsonShape;
 import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The HTTP endpoint {@code POST /api/v0/changes/marks/{otherFeedId}}, which records up to where
@@ -20,10 +20,10 @@ import java.util.Map;
  */
 record AddMarksEndpoint(FeedMarks marks) implements Endpoint {
   private static final int MARKS_MAX = 1000;
-  private static final JsonShape SHAPE =
-      JsonShape.of("http.marksRequest")
-          .text("feedId")
-          .named("marks", JsonShape.of("http.mark").integer("seq").integer("otherSeq"));
+
+  private record MarksRequest(String feedId, Map<String, Mark> marks) {}
+
+  private record Mark(@Nullable Long seq, @Nullable Long otherSeq) {}
 
   @Override
   public Operation operation() {
@@ -35,26 +35,27 @@ record AddMarksEndpoint(FeedMarks marks) implements Endpoint {
             "changes",
             "Record up to where another feed has the commits of this one")
         .pathParameter("otherFeedId", "the feed of another node", "{\"type\":\"string\"}")
-        .jsonBody(SHAPE)
+        .jsonBody(MarksRequest.class)
         .codedErrors();
   }
 
   @Override
   public Response handle(HttpCall call) {
     call.requireNoTransaction();
-    JsonMembers body = call.bodyJson(SHAPE);
-    Map<String, MarkHistory.Mark> added = body.map("marks", AddMarksEndpoint::mark);
+    MarksRequest body = call.bodyJson(MarksRequest.class);
+    Map<String, MarkHistory.Mark> added = new TreeMap<>();
+    body.marks().forEach((scope, mark) -> added.put(scope, mark(mark)));
     if (added.size() > MARKS_MAX) {
       throw new DefraException(ErrorCode.TOO_LARGE, "too many marks", "Max", MARKS_MAX);
     }
-    marks.add(body.text("feedId"), call.pathParameter("otherFeedId"), added, call.principal());
+    marks.add(body.feedId(), call.pathParameter("otherFeedId"), added, call.principal());
     return Response.empty();
   }
 
-  private static MarkHistory.Mark mark(JsonMembers mark) {
-    if (!mark.isSet("seq") || !mark.isSet("otherSeq")) {
+  private static MarkHistory.Mark mark(Mark mark) {
+    if (mark.seq() == null || mark.otherSeq() == null) {
       throw new DefraException(ErrorCode.INVALID_ARGUMENT, "a mark needs seq and otherSeq");
     }
-    return new MarkHistory.Mark(mark.longInteger("seq"), mark.longInteger("otherSeq"));
+    return new MarkHistory.Mark(mark.seq(), mark.otherSeq());
   }
 }

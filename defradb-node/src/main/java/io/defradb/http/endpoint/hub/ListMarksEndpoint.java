@@ -3,24 +3,21 @@ package io.defradb.http.endpoint.hub;
 import io.defradb.acp.NodeAccess.Permission;
 import io.defradb.db.feed.FeedMarks;
 import io.defradb.db.feed.MarkHistory;
-import io.defradb.document.JsonWriter;
 import io.defradb.http.Endpoint;
 import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 
 /**
  * The HTTP endpoint {@code GET /api/v0/changes/marks/{otherFeedId}}, which lists the caller's marks
  * that translate positions of another feed to this one.
  */
 record ListMarksEndpoint(FeedMarks marks) implements Endpoint {
-  private static final String ANSWER_SCHEMA =
-      """
-      {"type":"object","properties":{"feedId":{"type":"string"},"marks":{"type":"object",
-      "additionalProperties":{"type":"array","items":{"type":"object","properties":{
-      "seq":{"type":"integer"},"otherSeq":{"type":"integer"}}}}}}}\
-      """;
+  private record Marks(String feedId, Map<String, List<MarkHistory.Mark>> marks) {}
 
   @Override
   public Operation operation() {
@@ -32,24 +29,16 @@ record ListMarksEndpoint(FeedMarks marks) implements Endpoint {
             "changes",
             "List the marks that translate positions of another feed")
         .pathParameter("otherFeedId", "the feed of another node", "{\"type\":\"string\"}")
-        .answers(ANSWER_SCHEMA)
+        .answers(Marks.class)
         .codedErrors();
   }
 
   @Override
   public Response handle(HttpCall call) {
-    var json = new JsonWriter().beginObject().name("feedId").string(marks.feedId());
-    json.name("marks").beginObject();
+    Map<String, List<MarkHistory.Mark>> byScope = new LinkedHashMap<>();
     marks
         .list(call.pathParameter("otherFeedId"), call.principal())
-        .forEach((scope, history) -> {
-          json.name(scope).beginArray();
-          for (MarkHistory.Mark mark : history.marks()) {
-            json.beginObject().name("seq").number(mark.seq());
-            json.name("otherSeq").number(mark.otherSeq()).endObject();
-          }
-          json.endArray();
-        });
-    return Response.json(json.endObject().endObject());
+        .forEach((scope, history) -> byScope.put(scope, history.marks()));
+    return Response.json(new Marks(marks.feedId(), byScope));
   }
 }

@@ -1,9 +1,9 @@
 package io.defradb.http.endpoint.hub;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.defradb.acp.NodeAccess.Permission;
 import io.defradb.db.feed.FeedMarks;
 import io.defradb.document.DocId;
-import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.http.Endpoint;
@@ -11,7 +11,6 @@ import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
-import io.defradb.json.JsonShape;
 import io.defradb.multiformats.Cid;
 import java.util.List;
 import java.util.Objects;
@@ -22,14 +21,10 @@ import java.util.Objects;
  */
 record LocateCommitsEndpoint(FeedMarks marks) implements Endpoint {
   private static final int COMMITS_MAX = 10_000;
-  private static final JsonShape SHAPE =
-      JsonShape.of("http.locateRequest").texts("cids").texts("docIDs");
-  private static final String ANSWER_SCHEMA =
-      """
-      {"type":"object","properties":{"feedId":{"type":"string"},
-      "seqs":{"type":"array","items":{"type":"integer"}},
-      "times":{"type":"array","items":{"type":"string"}}}}\
-      """;
+
+  private record LocateRequest(List<String> cids, @JsonProperty("docIDs") List<String> docIds) {}
+
+  private record Locations(String feedId, List<Long> seqs, List<String> times) {}
 
   @Override
   public Operation operation() {
@@ -40,26 +35,26 @@ record LocateCommitsEndpoint(FeedMarks marks) implements Endpoint {
             "changes_locate",
             "changes",
             "Return the sequence numbers of commits, 0 for unknown ones")
-        .jsonBody(SHAPE)
-        .answers(ANSWER_SCHEMA)
+        .jsonBody(LocateRequest.class)
+        .answers(Locations.class)
         .codedErrors();
   }
 
   @Override
   public Response handle(HttpCall call) {
-    var body = call.bodyJson(SHAPE);
-    List<String> cids = body.texts("cids");
-    List<DocId> docIds = body.texts("docIDs").stream().map(DocId::new).toList();
+    var body = call.bodyJson(LocateRequest.class);
+    List<String> cids = body.cids();
+    List<DocId> docIds = body.docIds().stream().map(DocId::new).toList();
     if (cids.size() > COMMITS_MAX) {
       throw new DefraException(ErrorCode.TOO_LARGE, "too many commits", "Max", COMMITS_MAX);
     }
-    var json = new JsonWriter().beginObject().name("feedId").string(marks.feedId());
+
     List<FeedMarks.Location> found =
         marks.locate(cids.stream().map(Cid::fromText).toList(), docIds, call.principal());
-    json.name("seqs").beginArray();
-    found.forEach(it -> json.number(it.seq()));
-    json.endArray().name("times").beginArray();
-    found.forEach(it -> json.string(Objects.toString(it.time(), "")));
-    return Response.json(json.endArray().endObject());
+    return Response.json(
+        new Locations(
+            marks.feedId(),
+            found.stream().map(FeedMarks.Location::seq).toList(),
+            found.stream().map(it -> Objects.toString(it.time(), "")).toList()));
   }
 }

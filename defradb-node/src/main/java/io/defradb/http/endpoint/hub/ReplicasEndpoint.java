@@ -3,7 +3,6 @@ package io.defradb.http.endpoint.hub;
 import io.defradb.acp.NodeAccess.Permission;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
-import io.defradb.document.JsonWriter;
 import io.defradb.http.Endpoint;
 import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
@@ -13,7 +12,9 @@ import io.defradb.replication.Replication;
 import io.defradb.replication.Replicator;
 import io.defradb.replication.Sharing;
 import io.defradb.schema.CollectionVersion;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,11 +22,7 @@ import org.jspecify.annotations.Nullable;
  * replicator pushes without a filter. It needs no permission to manage peers.
  */
 record ReplicasEndpoint(Database database, @Nullable Replication replication) implements Endpoint {
-  private static final String ANSWER_SCHEMA =
-      """
-      {"type":"object","properties":{"peerId":{"type":"string"},"replicas":{"type":"object",
-      "additionalProperties":{"type":"array","items":{"type":"string"}}}}}\
-      """;
+  private record Replicas(String peerId, Map<String, List<String>> replicas) {}
 
   @Override
   public Operation operation() {
@@ -36,29 +33,28 @@ record ReplicasEndpoint(Database database, @Nullable Replication replication) im
             "changes_replicas",
             "changes",
             "List the collections that peers receive completely")
-        .answers(ANSWER_SCHEMA)
+        .answers(Replicas.class)
         .codedErrors();
   }
 
   @Override
   public Response handle(HttpCall call) {
-    var json = new JsonWriter().beginObject();
-    json.name("peerId").string(replication == null ? "" : replication.info().id());
-    json.name("replicas").beginObject();
+    Map<String, List<String>> replicas = new LinkedHashMap<>();
     List<Replicator> replicators = replication == null ? List.of() : replication.replicators();
     try (Transaction transaction = database.begin(true)) {
       for (Replicator replicator : replicators) {
-        json.name(replicator.peer().id()).beginArray();
-        replicator.collectionIds().stream()
-            .flatMap(id -> transaction.catalog().activeById(id).stream())
-            .map(CollectionVersion::name)
-            .filter(name ->
-                Sharing.UNFILTERED.equals(
-                    replicator.filters().getOrDefault(name, Sharing.UNFILTERED)))
-            .forEach(json::string);
-        json.endArray();
+        List<String> names =
+            replicator.collectionIds().stream()
+                .flatMap(id -> transaction.catalog().activeById(id).stream())
+                .map(CollectionVersion::name)
+                .filter(name ->
+                    Sharing.UNFILTERED.equals(
+                        replicator.filters().getOrDefault(name, Sharing.UNFILTERED)))
+                .toList();
+        replicas.put(replicator.peer().id(), names);
       }
     }
-    return Response.json(json.endObject().endObject());
+    return Response.json(
+        new Replicas(replication == null ? "" : replication.info().id(), replicas));
   }
 }

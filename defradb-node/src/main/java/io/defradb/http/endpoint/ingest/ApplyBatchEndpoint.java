@@ -5,6 +5,7 @@ import io.defradb.db.ingest.Ingest;
 import io.defradb.db.ingest.IngestException;
 import io.defradb.db.ingest.IngestResult;
 import io.defradb.db.ingest.PositionMismatchException;
+import io.defradb.db.ingest.SourcePartition;
 import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -24,55 +25,12 @@ final class ApplyBatchEndpoint implements Endpoint {
   private static final int CONFLICT = 409;
   private static final int UNPROCESSABLE = 422;
 
-  private static final String POSITION_SCHEMA =
-      """
-      {"type":"object","required":["sink","clusterId","topic","topicId","partition"],"properties":{
-      "sink":{"type":"string"},"clusterId":{"type":"string"},"topic":{"type":"string"},
-      "topicId":{"type":"string"},"partition":{"type":"integer"}}}\
-      """;
-
-  private static final String BODY_SCHEMA =
-      """
-      {"type":"object","required":["position","operations"],"properties":{"position":\
-      """
-          + POSITION_SCHEMA
-          + """
-          ,"adopt":{"type":"boolean"},"upTo":{"type":"integer"},
-          "digest":{"type":"string","maxLength":256},"feedId":{"type":"string"},
-          "after":{"type":"integer"},"skipOtherGroups":{"type":"boolean"},
-          "fence":{"type":"object","properties":{"seq":{"type":"integer"},"time":{"type":"string"}}},
-          "operations":{"type":"array","maxItems":10000,"items":{"type":"object",
-          "required":["op","collection","offset"],"properties":{
-          "op":{"enum":["create","update","upsert","delete","increment","truncate"]},
-          "collection":{"type":"string"},"offset":{"type":"integer"},"key":{"type":"object"},
-          "docID":{"type":"string"},"match":{"enum":["key","index"]},
-          "document":{"type":"object"},"increments":{"type":"object"},
-          "relations":{"type":"object","additionalProperties":{"type":"object"}},
-          "row":{"type":"object","properties":{"keyFormat":{"type":"string"},
-          "owner":{"type":"string"},"table":{"type":"string"},
-          "missing":{"type":"array","items":{"type":"string"}},
-          "units":{"type":"object","additionalProperties":{"type":"string"}},
-          "decimals":{"type":"array","items":{"type":"string"}},
-          "numbers":{"type":"array","items":{"type":"string"}},
-          "change":{"enum":["insert","update","delete","unknown"]},"formerVersion":{"type":"object"},
-          "nextKey":{"type":"object"},"position":{"type":"integer"},
-          "unchanged":{"type":"array","items":{"type":"string"}},
-          "kept":{"type":"array","items":{"type":"string"}},"version":{"type":"string"},
-          "formerKey":{"type":"object"},"deleteFormer":{"type":"boolean"}}},
-          "encrypt":{"type":"boolean"},"recordId":{"type":"string"},"time":{"type":"integer"},
-          "encryptFields":{"type":"array","items":{"type":"string"}}}}}}}\
-          """;
-
-  private static final String ANSWER_SCHEMA =
-      """
-      {"type":"object","properties":{"feedId":{"type":"string"},"offset":{"type":"integer"},
-      "results":{"type":"array","items":{"type":"object","properties":{
-      "offset":{"type":"integer"},"docID":{"type":"string"},
-      "status":{"enum":["created","updated","unchanged","deleted","absent","duplicate",
-      "outdated","truncating","truncated","other_group"]}}}}}}\
-      """;
-
   private final Ingest ingest;
+
+  private record Rejection(String error, String code, int operation, long offset) {}
+
+  private record Mismatch(
+      String error, String code, SourcePartition stored, SourcePartition given) {}
 
   ApplyBatchEndpoint(Ingest ingest) {
     this.ingest = ingest;
@@ -87,8 +45,8 @@ final class ApplyBatchEndpoint implements Endpoint {
             "ingest",
             "ingest",
             "Apply records from one partition of an external source exactly once")
-        .jsonBody(BODY_SCHEMA)
-        .answers(ANSWER_SCHEMA)
+        .jsonBody(BatchBodies.Batch.class)
+        .answers(IngestResult.class)
         .codedErrors();
   }
 
@@ -106,26 +64,15 @@ final class ApplyBatchEndpoint implements Endpoint {
     try {
       return written(ingest.apply(BatchParser.parse(body), call.principal()));
     } catch (IngestException e) {
-      var json = error(e);
-      json.name("operation").number(e.operation()).name("offset").number(e.offset());
-      return Response.json(UNPROCESSABLE, json.endObject());
+      return Response.json(
+          UNPROCESSABLE, new Rejection(e.getMessage(), e.code().name(), e.operation(), e.offset()));
     } catch (PositionMismatchException e) {
-      var json = error(e);
-      PositionJson.write(json.name("stored").beginObject(), e.stored()).endObject();
-      PositionJson.write(json.name("given").beginObject(), e.given()).endObject();
-      return Response.json(CONFLICT, json.endObject());
+      return Response.json(
+          CONFLICT, new Mismatch(e.getMessage(), e.code().name(), e.stored(), e.given()));
     }
   }
 
-  private static JsonWriter error(DefraException e) {
-    return new JsonWriter()
-        .beginObject()
-        .name("error")
-        .string(e.getMessage())
-        .name("code")
-        .string(e.code().name());
-  }
-
+  /** Writes the result without the mapper, because it has an entry for each record. */
   private static Response written(IngestResult result) {
     var json = new JsonWriter().beginObject();
     json.name("feedId").string(result.feedId()).name("offset").number(result.offset());

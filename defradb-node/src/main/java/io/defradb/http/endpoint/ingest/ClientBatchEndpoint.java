@@ -1,8 +1,8 @@
 package io.defradb.http.endpoint.ingest;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.defradb.db.ingest.ClientIngest;
 import io.defradb.db.ingest.ClientResult;
-import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.http.Endpoint;
@@ -10,6 +10,8 @@ import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The HTTP endpoint {@code POST /api/v0/ingest/client}, which applies the writes that a client has
@@ -18,26 +20,22 @@ import io.defradb.http.Response;
 public final class ClientBatchEndpoint implements Endpoint {
   private static final int BODY_BYTES_MAX = 16 * 1024 * 1024;
 
-  private static final String BODY_SCHEMA =
-      """
-      {"type":"object","required":["client","batch"],"properties":{
-      "client":{"type":"string"},"batch":{"type":"integer"},
-      "operations":{"type":"array","maxItems":100,"items":{"type":"object",
-      "required":["op","collection"],"properties":{"op":{"enum":["upsert","update","delete"]},
-      "collection":{"type":"string"},"key":{"type":"object"},"docID":{"type":"string"},
-      "document":{"type":"object"},"expected":{"type":"object"},
-      "increments":{"type":"object"}}}}}}\
-      """;
-
-  private static final String ANSWER_SCHEMA =
-      """
-      {"type":"object","properties":{"user":{"type":"string"},
-      "results":{"type":"array","items":{"type":"object","properties":{
-      "docID":{"type":"string"},"conflicts":{"type":"array","items":{"type":"string"}},
-      "code":{"type":"string"},"error":{"type":"string"}}}}}}\
-      """;
-
   private final ClientIngest ingest;
+
+  private record Results(String user, List<Result> results) {}
+
+  private record Result(
+      @JsonProperty("docID") @Nullable String docId,
+      @Nullable List<String> conflicts,
+      @Nullable String code,
+      @Nullable String error) {
+    static Result of(ClientResult result) {
+      return switch (result) {
+        case ClientResult.Applied it -> new Result(it.docId(), it.conflicts(), null, null);
+        case ClientResult.Rejected it -> new Result(null, null, it.code(), it.message());
+      };
+    }
+  }
 
   public ClientBatchEndpoint(ClientIngest ingest) {
     this.ingest = ingest;
@@ -51,8 +49,8 @@ public final class ClientBatchEndpoint implements Endpoint {
             "ingest_client",
             "ingest",
             "Apply the writes of an offline client exactly once")
-        .jsonBody(BODY_SCHEMA)
-        .answers(ANSWER_SCHEMA)
+        .jsonBody(BatchBodies.OfflineBatch.class)
+        .answers(Results.class)
         .codedErrors();
   }
 
@@ -67,22 +65,8 @@ public final class ClientBatchEndpoint implements Endpoint {
       throw new DefraException(
           ErrorCode.TOO_LARGE, "batch is too large", "Bytes", body.length, "Max", BODY_BYTES_MAX);
     }
-    var json = new JsonWriter().beginObject().name("user").string(call.principal().did());
-    json.name("results").beginArray();
-    for (ClientResult result : ingest.apply(ClientBatchParser.parse(body), call.principal())) {
-      write(result, json.beginObject());
-      json.endObject();
-    }
-    return Response.json(json.endArray().endObject());
-  }
-
-  private static void write(ClientResult result, JsonWriter json) {
-    if (result instanceof ClientResult.Applied applied) {
-      json.name("docID").string(applied.docId()).name("conflicts").beginArray();
-      applied.conflicts().forEach(json::string);
-      json.endArray();
-    } else if (result instanceof ClientResult.Rejected rejected) {
-      json.name("code").string(rejected.code()).name("error").string(rejected.message());
-    }
+    List<ClientResult> results = ingest.apply(ClientBatchParser.parse(body), call.principal());
+    return Response.json(
+        new Results(call.principal().did(), results.stream().map(Result::of).toList()));
   }
 }

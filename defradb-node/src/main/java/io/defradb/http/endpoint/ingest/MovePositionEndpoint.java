@@ -11,28 +11,28 @@ import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
-import io.defradb.json.JsonMembers;
-import io.defradb.json.JsonShape;
+import io.defradb.json.Required;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The HTTP endpoint {@code PUT /api/v0/ingest/positions}, by which a sink connector keeps the
  * positions of several hubs in step.
  */
 final class MovePositionEndpoint implements Endpoint {
-  private static final JsonShape SHAPE =
-      JsonShape.of("http.positionRequest")
-          .text("move")
-          .text("feedId")
-          .text("sink")
-          .text("clusterId")
-          .text("topic")
-          .text("topicId")
-          .integer("partition")
-          .integer("offset")
-          .text("digest");
 
   private final Ingest ingest;
+
+  private record PositionRequest(
+      @Required String move,
+      String feedId,
+      @Required String sink,
+      String clusterId,
+      @Required String topic,
+      String topicId,
+      @Required @Nullable Long partition,
+      @Required @Nullable Long offset,
+      String digest) {}
 
   MovePositionEndpoint(Ingest ingest) {
     this.ingest = ingest;
@@ -47,33 +47,32 @@ final class MovePositionEndpoint implements Endpoint {
             "ingest_position_put",
             "ingest",
             "Move the stored position of a partition between hubs")
-        .jsonBody(SHAPE.requiring("move", "sink", "topic", "partition", "offset"))
+        .jsonBody(PositionRequest.class)
         .codedErrors();
   }
 
   @Override
   public Response handle(HttpCall call) {
     call.requireNoTransaction();
-    JsonMembers body = call.bodyJson(SHAPE);
-    if (body.text("sink").isEmpty()
-        || body.text("topic").isEmpty()
-        || !body.isSet("partition")
-        || body.integer("partition") < 0
-        || !body.isSet("offset")) {
+    PositionRequest body = call.bodyJson(PositionRequest.class);
+    if (body.sink().isEmpty()
+        || body.topic().isEmpty()
+        || body.partition() == null
+        || body.partition().intValue() < 0
+        || body.offset() == null) {
       throw new DefraException(
           ErrorCode.INVALID_ARGUMENT, "sink, topic, partition and offset are required");
     }
     var partition =
         new SourcePartition(
-            body.text("sink"),
-            body.text("clusterId"),
-            body.text("topic"),
-            body.text("topicId"),
-            body.integer("partition"));
+            body.sink(),
+            body.clusterId(),
+            body.topic(),
+            body.topicId(),
+            body.partition().intValue());
     ingest.move(
-        new PositionMove(
-            kind(body.text("move")), partition, body.longInteger("offset"), body.text("digest")),
-        body.text("feedId"));
+        new PositionMove(kind(body.move()), partition, body.offset(), body.digest()),
+        body.feedId());
     return Response.empty();
   }
 

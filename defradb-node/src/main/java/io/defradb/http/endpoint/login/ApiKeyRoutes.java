@@ -1,24 +1,22 @@
 package io.defradb.http.endpoint.login;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
 import static io.defradb.http.endpoint.login.LoginRoute.TEXT;
-import static io.defradb.http.endpoint.login.LoginRoute.TEXTS;
-import static io.defradb.http.endpoint.login.LoginRoute.array;
-import static io.defradb.http.endpoint.login.LoginRoute.object;
 import static io.defradb.http.endpoint.login.LoginRoute.operation;
-import static io.defradb.http.endpoint.login.LoginRoute.writeNames;
 
-import io.defradb.document.JsonWriter;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.http.Endpoint;
 import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
+import io.defradb.http.Response;
 import io.defradb.http.login.ApiKey;
 import io.defradb.http.login.Holdings;
 import io.defradb.http.login.KeyRecipients;
 import io.defradb.http.login.Logins;
-import io.defradb.json.JsonMembers;
-import io.defradb.json.JsonShape;
+import io.defradb.json.Selector;
 import io.defradb.text.Quantities;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -26,43 +24,44 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** The operations below {@code /api/v0/api-keys}. */
 record ApiKeyRoutes(Logins logins, InstantSource clock, SecureRandom random) {
   private static final Duration LIFETIME_MAX = Duration.ofDays(36_500);
-  private static final JsonShape SHAPE =
-      JsonShape.of("apiKey")
-          .text("name")
-          .texts("roles")
-          .text("expiresIn")
-          .flag("inherit")
-          .selecting("expiresIn");
+
+  private record KeyRequest(
+      String name, Set<String> roles, @Selector @Nullable String expiresIn, boolean inherit) {}
+
+  private record Key(
+      String id,
+      String name,
+      String principal,
+      Collection<String> roles,
+      Instant created,
+      @Nullable Instant expires) {
+    static Key of(ApiKey it) {
+      return new Key(it.id(), it.name(), it.principal(), it.roles(), it.created(), it.expires());
+    }
+  }
+
+  private record CreatedKey(
+      @JsonUnwrapped Key details, String key, @JsonInclude(NON_EMPTY) String warning) {}
+
+  private record ListedKey(
+      @JsonUnwrapped Key details, @JsonInclude(NON_EMPTY) List<String> granted) {}
+
+  private record RevokedKey(
+      @JsonUnwrapped Key details,
+      @JsonInclude(NON_EMPTY) List<String> ended,
+      @Nullable String warning) {}
 
   List<Endpoint> all() {
-    String key =
-        object(
-            "id",
-            TEXT,
-            "name",
-            TEXT,
-            "principal",
-            TEXT,
-            "roles",
-            TEXTS,
-            "created",
-            TEXT,
-            "expires",
-            TEXT,
-            "key",
-            TEXT,
-            "granted",
-            TEXTS,
-            "ended",
-            TEXTS,
-            "warning",
-            TEXT);
+
     return List.of(
         new LoginRoute(
             operation(
@@ -70,44 +69,45 @@ record ApiKeyRoutes(Logins logins, InstantSource clock, SecureRandom random) {
                     "/api-keys",
                     "api_key_create",
                     "Create an API key, which only this response shows")
-                .jsonBody(SHAPE)
-                .answers(key),
+                .jsonBody(KeyRequest.class)
+                .answers(CreatedKey.class),
             logins,
             (call, store, transaction) -> create(call, new Holdings(store, transaction))),
         new LoginRoute(
             operation(Method.GET, "/api-keys", "api_key_list", "List the API keys")
-                .answers(array(key)),
+                .answersListOf(ListedKey.class),
             logins,
             (call, store, transaction) -> list(new Holdings(store, transaction))),
         new LoginRoute(
             operation(Method.DELETE, "/api-keys/{id}", "api_key_revoke", "Revoke an API key")
                 .pathParameter("id", "ID of the key", TEXT)
-                .answers(key),
+                .answers(RevokedKey.class),
             logins,
             (call, store, transaction) ->
                 revoke(call.pathParameter("id"), new Holdings(store, transaction))));
   }
 
-  private JsonWriter create(HttpCall call, Holdings holdings) {
-    JsonMembers body = call.bodyJson(SHAPE);
+  private Response create(HttpCall call, Holdings holdings) {
+    KeyRequest body = call.bodyJson(KeyRequest.class);
     Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
-    String lifetime = body.textOrNull("expiresIn");
+    String lifetime = body.expiresIn();
     ApiKey.Issued issued =
         ApiKey.issue(
-            LoginRoute.checkedName(body.text("name")),
-            Set.copyOf(body.texts("roles")),
+            LoginRoute.checkedName(body.name()),
+            Set.copyOf(body.roles()),
             now,
             lifetime == null ? null : expiry(now, lifetime),
             random);
     List<String> inherited =
-        body.flag("inherit") ? List.of() : inherited(call, issued.key().principal(), holdings);
+        body.inherit() ? List.of() : inherited(call, issued.key().principal(), holdings);
     holdings.store().add(issued.key());
-    return LoginRoute.end(
-        write(new JsonWriter(), issued.key()).name("key").string(issued.text()),
-        logins,
-        inherited.isEmpty()
-            ? List.of()
-            : List.of("by its name, the key also has " + String.join(", ", inherited)));
+    String warning =
+        LoginRoute.warning(
+            logins,
+            inherited.isEmpty()
+                ? List.of()
+                : List.of("by its name, the key also has " + String.join(", ", inherited)));
+    return Response.json(new CreatedKey(Key.of(issued.key()), issued.text(), warning));
   }
 
   /**
@@ -134,30 +134,21 @@ record ApiKeyRoutes(Logins logins, InstantSource clock, SecureRandom random) {
   }
 
   /** Deletes a key. With the last key of a name, the roles and relations of that name end, too. */
-  private JsonWriter revoke(String id, Holdings holdings) {
+  private Response revoke(String id, Holdings holdings) {
     ApiKey key = holdings.store().revoke(id);
-    JsonWriter json = write(new JsonWriter(), key);
     List<String> others =
         holdings.store().keysOf(key.principal()).stream()
             .filter(it -> it.isValid(clock.instant()))
             .map(ApiKey::id)
             .toList();
     if (!others.isEmpty()) {
-      return json.name("warning")
-          .string("other keys of this name stay valid: " + String.join(", ", others))
-          .endObject();
+      String warning = "other keys of this name stay valid: " + String.join(", ", others);
+      return Response.json(new RevokedKey(Key.of(key), List.of(), warning));
     }
-    writeIfAny(json, "ended", holdings.endOnNode(key.principal()));
-    new KeyRecipients(holdings.transaction().local())
-        .warning(key.principal())
-        .ifPresent(text -> json.name("warning").string(text));
-    return json.endObject();
-  }
-
-  private static void writeIfAny(JsonWriter json, String field, List<String> rights) {
-    if (!rights.isEmpty()) {
-      writeNames(json, field, rights);
-    }
+    List<String> ended = holdings.endOnNode(key.principal());
+    Optional<String> warning =
+        new KeyRecipients(holdings.transaction().local()).warning(key.principal());
+    return Response.json(new RevokedKey(Key.of(key), ended, warning.orElse(null)));
   }
 
   private static Instant expiry(Instant now, String lifetime) {
@@ -170,22 +161,10 @@ record ApiKeyRoutes(Logins logins, InstantSource clock, SecureRandom random) {
     return now.plus(age);
   }
 
-  private static JsonWriter list(Holdings holdings) {
-    var json = new JsonWriter().beginArray();
-    for (ApiKey key : holdings.store().keys()) {
-      writeIfAny(write(json, key), "granted", holdings.onNode(key.principal()));
-      json.endObject();
-    }
-    return json.endArray();
-  }
-
-  /** Writes a key as an object that is still open. */
-  private static JsonWriter write(JsonWriter json, ApiKey key) {
-    json.beginObject().name("id").string(key.id()).name("name").string(key.name());
-    json.name("principal").string(key.principal());
-    writeNames(json, "roles", key.roles());
-    json.name("created").string(key.created().toString());
-    Instant expires = key.expires();
-    return expires == null ? json : json.name("expires").string(expires.toString());
+  private static Response list(Holdings holdings) {
+    return Response.json(
+        holdings.store().keys().stream()
+            .map(key -> new ListedKey(Key.of(key), holdings.onNode(key.principal())))
+            .toList());
   }
 }

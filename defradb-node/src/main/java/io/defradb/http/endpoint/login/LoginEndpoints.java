@@ -1,31 +1,33 @@
 package io.defradb.http.endpoint.login;
 
-import static io.defradb.http.endpoint.login.LoginRoute.TEXTS;
-import static io.defradb.http.endpoint.login.LoginRoute.object;
 import static io.defradb.http.endpoint.login.LoginRoute.operation;
-import static io.defradb.http.endpoint.login.LoginRoute.writeNames;
 
 import io.defradb.acp.NodeAccess;
-import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.http.Endpoint;
 import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
+import io.defradb.http.Response;
 import io.defradb.http.login.Holdings;
 import io.defradb.http.login.KeyRecipients;
 import io.defradb.http.login.Logins;
-import io.defradb.json.JsonShape;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Lists the HTTP endpoints for API keys, roles, the list of administrators and the owner. */
 public final class LoginEndpoints {
-  private static final JsonShape OWNER = JsonShape.of("owner").text("owner");
+  private record Owner(String owner) {}
+
+  private record OwnerChange(String owner, String formerOwner, @Nullable String warning) {}
+
+  private record Actors(List<String> owner, List<String> admin, List<String> connector) {}
 
   private LoginEndpoints() {}
 
@@ -39,22 +41,22 @@ public final class LoginEndpoints {
                     "/acp/node/relationship",
                     "nac_relationship_list",
                     "List the owner, administrators and connectors of the node")
-                .answers(object("owner", TEXTS, "admin", TEXTS, "connector", TEXTS)),
+                .answers(Actors.class),
             logins,
             (call, store, transaction) -> actors(new Holdings(store, transaction))));
     all.add(
         new LoginRoute(
             operation(
                     Method.PUT, "/acp/node/owner", "nac_owner_set", "Replace the owner of the node")
-                .jsonBody(OWNER)
-                .answers(object("owner", LoginRoute.TEXT, "formerOwner", LoginRoute.TEXT)),
+                .jsonBody(Owner.class)
+                .answers(OwnerChange.class),
             logins,
             (call, store, transaction) -> replaceOwner(call, new Holdings(store, transaction))));
     return all;
   }
 
-  private static JsonWriter replaceOwner(HttpCall call, Holdings holdings) {
-    String owner = call.bodyJson(OWNER).text("owner");
+  private static Response replaceOwner(HttpCall call, Holdings holdings) {
+    String owner = call.bodyJson(Owner.class).owner();
     if (!owner.matches("did:key:z[1-9A-HJ-NP-Za-km-z]{46,100}")) {
       throw new DefraException(
           ErrorCode.INVALID_ARGUMENT,
@@ -64,20 +66,16 @@ public final class LoginEndpoints {
     String former = Objects.requireNonNullElse(node.owner(), "");
     node.replaceOwner(call.principal(), owner);
     holdings.endOnNode(former);
-    JsonWriter json = new JsonWriter().beginObject();
-    json.name("owner").string(owner).name("formerOwner").string(former);
-    new KeyRecipients(holdings.transaction().local())
-        .warning(former)
-        .ifPresent(text -> json.name("warning").string(text));
-    return json.endObject();
+    Optional<String> warning = new KeyRecipients(holdings.transaction().local()).warning(former);
+    return Response.json(new OwnerChange(owner, former, warning.orElse(null)));
   }
 
-  private static JsonWriter actors(Holdings holdings) {
+  private static Response actors(Holdings holdings) {
     Map<String, List<String>> actors = holdings.nodeActors();
-    var json = new JsonWriter().beginObject();
-    for (String relation : List.of("owner", "admin", "connector")) {
-      writeNames(json, relation, actors.getOrDefault(relation, List.of()));
-    }
-    return json.endObject();
+    return Response.json(
+        new Actors(
+            actors.getOrDefault("owner", List.of()),
+            actors.getOrDefault("admin", List.of()),
+            actors.getOrDefault("connector", List.of())));
   }
 }

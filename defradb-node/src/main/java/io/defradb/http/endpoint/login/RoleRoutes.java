@@ -1,17 +1,14 @@
 package io.defradb.http.endpoint.login;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
 import static io.defradb.http.endpoint.login.LoginRoute.TEXT;
-import static io.defradb.http.endpoint.login.LoginRoute.TEXTS;
-import static io.defradb.http.endpoint.login.LoginRoute.array;
-import static io.defradb.http.endpoint.login.LoginRoute.object;
 import static io.defradb.http.endpoint.login.LoginRoute.operation;
-import static io.defradb.http.endpoint.login.LoginRoute.writeNames;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.defradb.acp.CollectionRights;
 import io.defradb.acp.NodeAccess;
 import io.defradb.acp.Principal;
 import io.defradb.db.Catalog;
-import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.fleet.description.Role;
@@ -19,10 +16,9 @@ import io.defradb.http.Endpoint;
 import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
 import io.defradb.http.Operation;
+import io.defradb.http.Response;
 import io.defradb.http.login.LoginStore;
 import io.defradb.http.login.Logins;
-import io.defradb.json.JsonMembers;
-import io.defradb.json.JsonShape;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,31 +29,26 @@ import java.util.stream.Stream;
 
 /** The operations below {@code /api/v0/roles}. */
 record RoleRoutes(Logins logins) {
-  private static final JsonShape RIGHTS = JsonShape.of("role").texts("read").texts("write");
-  private static final JsonShape GRANT = JsonShape.of("grant").text("principal");
   private static final Pattern COLLECTION = Pattern.compile("\\*|[A-Za-z_]\\w{0,255}");
   private static final Pattern PRINCIPAL = Pattern.compile("\\*|did:[a-z0-9]{1,32}:\\P{Cc}{1,512}");
-  private static final String FLAG = "{\"type\":\"boolean\"}";
+
+  private record Rights(List<String> read, List<String> write) {}
+
+  private record Grant(String principal) {}
+
+  private record RoleBody(
+      String name,
+      Set<String> read,
+      Set<String> write,
+      boolean fleet,
+      List<String> principals,
+      @JsonInclude(NON_EMPTY) List<String> revoked,
+      @JsonInclude(NON_EMPTY) String warning) {}
+
+  private record Changed(boolean changed, @JsonInclude(NON_EMPTY) String warning) {}
 
   List<Endpoint> all() {
-    String role =
-        object(
-            "name",
-            TEXT,
-            "read",
-            TEXTS,
-            "write",
-            TEXTS,
-            "fleet",
-            FLAG,
-            "principals",
-            TEXTS,
-            "revoked",
-            TEXTS,
-            "warning",
-            TEXT);
 
-    String changed = object("changed", FLAG, "warning", TEXT);
     return List.of(
         new LoginRoute(
             operation(
@@ -65,18 +56,18 @@ record RoleRoutes(Logins logins) {
                     "/roles",
                     "role_list",
                     "List the roles of the node and of its fleet")
-                .answers(array(role)),
+                .answersListOf(RoleBody.class),
             logins,
             (call, store, transaction) -> list(store)),
         new LoginRoute(
             named(Method.PUT, "", "role_set", "Create or replace a role")
-                .jsonBody(RIGHTS)
-                .answers(role),
+                .jsonBody(Rights.class)
+                .answers(RoleBody.class),
             logins,
             (call, store, transaction) -> set(call, store, transaction.catalog())),
         new LoginRoute(
             named(Method.DELETE, "", "role_delete", "Delete a role and its grants")
-                .answers(changed),
+                .answers(Changed.class),
             logins,
             (call, store, transaction) -> {
               store.deleteRole(name(call));
@@ -84,14 +75,14 @@ record RoleRoutes(Logins logins) {
             }),
         new LoginRoute(
             named(Method.POST, "/principals", "role_grant", "Grant a role to a principal")
-                .jsonBody(GRANT)
-                .answers(changed),
+                .jsonBody(Grant.class)
+                .answers(Changed.class),
             logins,
             (call, store, transaction) -> changed(store.grant(name(call), principal(call)))),
         new LoginRoute(
             named(Method.DELETE, "/principals", "role_revoke", "Revoke a role from a principal")
-                .jsonBody(GRANT)
-                .answers(changed),
+                .jsonBody(Grant.class)
+                .answers(Changed.class),
             logins,
             (call, store, transaction) ->
                 revoke(name(call), principal(call), store, transaction.nodeAccess())));
@@ -109,7 +100,7 @@ record RoleRoutes(Logins logins) {
   private static String principal(HttpCall call) {
     return checked(
         PRINCIPAL,
-        call.bodyJson(GRANT).text("principal"),
+        call.bodyJson(Grant.class).principal(),
         "a principal is a DID, such as did:oidc:ann, or *");
   }
 
@@ -125,10 +116,10 @@ record RoleRoutes(Logins logins) {
     return given;
   }
 
-  private JsonWriter set(HttpCall call, LoginStore store, Catalog catalog) {
-    JsonMembers body = call.bodyJson(RIGHTS);
+  private Response set(HttpCall call, LoginStore store, Catalog catalog) {
+    Rights body = call.bodyJson(Rights.class);
     String name = LoginRoute.checkedName(name(call));
-    var role = new Role(collections(body.texts("read")), collections(body.texts("write")));
+    var role = new Role(collections(body.read()), collections(body.write()));
     Role former = store.role(name); // it may keep the name of a dropped type
     Stream.concat(role.read().stream(), role.write().stream())
         .filter(it -> !it.equals(CollectionRights.EVERY))
@@ -136,20 +127,20 @@ record RoleRoutes(Logins logins) {
             it -> former == null || !(former.read().contains(it) || former.write().contains(it)))
         .forEach(catalog::requireByName);
     store.setRole(name, role);
-    return LoginRoute.end(write(new JsonWriter(), name, store, store.holders()), logins, List.of());
+    return Response.json(
+        describe(name, store, store.holders(), LoginRoute.warning(logins, List.of())));
   }
 
-  private JsonWriter changed(boolean isChanged) {
+  private Response changed(boolean isChanged) {
     return changed(isChanged, List.of());
   }
 
-  private JsonWriter changed(boolean isChanged, List<String> warnings) {
-    return LoginRoute.end(
-        new JsonWriter().beginObject().name("changed").bool(isChanged), logins, warnings);
+  private Response changed(boolean isChanged, List<String> warnings) {
+    return Response.json(new Changed(isChanged, LoginRoute.warning(logins, warnings)));
   }
 
   /** Ends a role of a principal however it was given, and names the ways that remain. */
-  private JsonWriter revoke(String role, String principal, LoginStore store, NodeAccess node) {
+  private Response revoke(String role, String principal, LoginStore store, NodeAccess node) {
     boolean isChanged = store.withdraw(role, principal);
     List<String> warnings = new ArrayList<>();
     if (store.role(role) == null && !isChanged) {
@@ -173,27 +164,23 @@ record RoleRoutes(Logins logins) {
     return changed(isChanged, warnings);
   }
 
-  private static JsonWriter list(LoginStore store) {
-    var json = new JsonWriter().beginArray();
+  private static Response list(LoginStore store) {
     Map<String, Set<String>> grants = store.holders();
-    store.roleNames().forEach(name -> write(json, name, store, grants).endObject());
-    return json.endArray();
+    return Response.json(
+        store.roleNames().stream().map(name -> describe(name, store, grants, "")).toList());
   }
 
-  /** Writes a role as an object that is still open. */
-  private static JsonWriter write(
-      JsonWriter json, String name, LoginStore store, Map<String, Set<String>> grants) {
+  private static RoleBody describe(
+      String name, LoginStore store, Map<String, Set<String>> grants, String warning) {
     Role role = Objects.requireNonNull(store.role(name));
-    json.beginObject().name("name").string(name);
-    writeNames(json, "read", role.read());
-    writeNames(json, "write", role.write());
-    json.name("fleet").bool(store.fleetRoles().containsKey(name));
-    writeNames(json, "principals", having(name, grants));
-    List<String> revoked = having(name, store.blocked());
-    if (!revoked.isEmpty()) {
-      writeNames(json, "revoked", revoked);
-    }
-    return json;
+    return new RoleBody(
+        name,
+        role.read(),
+        role.write(),
+        store.fleetRoles().containsKey(name),
+        having(name, grants),
+        having(name, store.blocked()),
+        warning);
   }
 
   private static List<String> having(String role, Map<String, Set<String>> byPrincipal) {

@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /**
  * The HTTP endpoint {@code GET /openapi.json}, which returns the OpenAPI document generated from
@@ -114,7 +115,7 @@ record ApiDescriptionEndpoint(List<Operation> described) implements Endpoint {
       if (body.contentType().equals(Operation.TEXT)) { // some generators know no text bodies
         raw(json.name("content"), TEXT_OR_BYTES);
       } else {
-        writeContent(json, body.contentType(), body.schema());
+        writeContent(json, body.contentType(), body.schema().get());
       }
       json.endObject();
     }
@@ -137,9 +138,9 @@ record ApiDescriptionEndpoint(List<Operation> described) implements Endpoint {
   private static void writeResponses(JsonWriter json, Operation operation) {
     json.name("responses").beginObject();
     json.name("200").beginObject().name("description").string("Success");
-    String schema = operation.answerSchema();
+    Supplier<String> schema = operation.answerSchema();
     if (schema != null) {
-      writeContent(json, operation.answerType(), schema);
+      writeContent(json, operation.answerType(), schema.get());
     }
     json.endObject();
     boolean isCoded = operation.errorForm() == Operation.ErrorForm.CODED;

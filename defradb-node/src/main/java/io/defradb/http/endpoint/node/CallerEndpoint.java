@@ -1,7 +1,7 @@
 package io.defradb.http.endpoint.node;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.defradb.acp.Principal;
-import io.defradb.document.JsonWriter;
 import io.defradb.http.Endpoint;
 import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
@@ -10,7 +10,7 @@ import io.defradb.http.Response;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The HTTP endpoint {@code GET /api/v0/node/caller}, which returns the caller's own principal and
@@ -18,19 +18,19 @@ import java.util.function.Predicate;
  * certificate or a password by itself.
  */
 record CallerEndpoint() implements Endpoint {
-  private static final String ANSWER_SCHEMA =
-      """
-      {"type":"object","properties":{"principal":{"type":"string"},"login":{"type":"string"},
-      "isNode":{"type":"boolean"},"validForMillis":{"type":"integer"},
-      "read":{"type":"array","items":{"type":"string"}},
-      "write":{"type":"array","items":{"type":"string"}}}}\
-      """;
+  private record Caller(
+      String principal,
+      String login,
+      @JsonProperty("isNode") boolean isNode,
+      @Nullable Long validForMillis,
+      List<String> read,
+      List<String> write) {}
 
   @Override
   public Operation operation() {
     return Operation.open(
             Method.GET, "/node/caller", "node_caller", "acp", "Get the caller's login and rights")
-        .answers(ANSWER_SCHEMA);
+        .answers(Caller.class);
   }
 
   @Override
@@ -44,20 +44,14 @@ record CallerEndpoint() implements Endpoint {
                     .map(CollectionVersion::name)
                     .sorted()
                     .toList());
-    var json = new JsonWriter().beginObject().name("principal").string(caller.did());
-    json.name("login").string(call.login()).name("isNode").bool(caller.isTrusted());
     Duration validFor = call.tokenValidFor();
-    if (validFor != null) {
-      json.name("validForMillis").number(validFor.toMillis());
-    }
-    write(json.name("read"), names, caller.rights()::mayRead);
-    write(json.name("write"), names, caller.rights()::mayWrite);
-    return Response.json(json.endObject());
-  }
-
-  private static void write(JsonWriter json, List<String> names, Predicate<String> isAllowed) {
-    json.beginArray();
-    names.stream().filter(isAllowed).forEach(json::string);
-    json.endArray();
+    return Response.json(
+        new Caller(
+            caller.did(),
+            call.login(),
+            caller.isTrusted(),
+            validFor == null ? null : validFor.toMillis(),
+            names.stream().filter(caller.rights()::mayRead).toList(),
+            names.stream().filter(caller.rights()::mayWrite).toList()));
   }
 }

@@ -1,20 +1,18 @@
 package io.defradb.http.endpoint.p2p;
 
-import io.defradb.document.JsonWriter;
 import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
 import io.defradb.http.Response;
-import io.defradb.json.JsonShape;
+import io.defradb.json.Required;
 import io.defradb.replication.Acknowledgements;
 import io.defradb.replication.Replication;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.SortedSet;
 
 /** Defines the HTTP operations that show the node's account, and acknowledge its entries. */
 final class AccountRoutes {
-  private static final JsonShape ACKNOWLEDGEMENT =
-      JsonShape.of("http.acknowledgementRequest").texts("entries");
+  private record AcknowledgementRequest(@Required SortedSet<String> entries) {}
 
   private AccountRoutes() {}
 
@@ -26,7 +24,7 @@ final class AccountRoutes {
                     "/p2p/account",
                     "peer_account",
                     "Get the pending, withheld and lost writes, and the warnings")
-                .answers("{\"type\":\"object\",\"properties\":{" + AccountJson.PROPERTIES + "}}"),
+                .answers(AccountBody.class),
             AccountRoutes::show),
         new P2pRoute(
             P2pEndpoints.api(
@@ -35,18 +33,16 @@ final class AccountRoutes {
                     "peer_acknowledge",
                     "Hide entries of the account and warnings until they grow")
                 .codedErrors()
-                .jsonBody(ACKNOWLEDGEMENT.requiring("entries")),
+                .jsonBody(AcknowledgementRequest.class),
             AccountRoutes::acknowledge));
   }
 
   private static Response show(Replication replication, HttpCall call) {
-    var json = new JsonWriter().beginObject();
-    return Response.json(
-        AccountJson.write(json, replication.account(), replication.warnings()).endObject());
+    return Response.json(AccountBody.of(replication.account(), replication.warnings()));
   }
 
   private static Response acknowledge(Replication replication, HttpCall call) {
-    Set<String> ids = new TreeSet<>(call.bodyJson(ACKNOWLEDGEMENT).texts("entries"));
+    Set<String> ids = call.bodyJson(AcknowledgementRequest.class).entries();
     Acknowledgements.check(
         ids, Acknowledgements.ids(replication.account().entries(), replication.warnings()));
     replication.acknowledge(ids);

@@ -1,27 +1,27 @@
 package io.defradb.http.endpoint.p2p;
 
-import io.defradb.document.JsonWriter;
 import io.defradb.http.Method;
 import io.defradb.http.Response;
-import io.defradb.json.JsonMembers;
-import io.defradb.json.JsonShape;
+import io.defradb.json.Required;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.gate.AdmittedPeers;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /** Defines the HTTP operations that admit peers to named collections. */
 final class AdmissionRoutes {
   private static final String PATH = "/p2p/admissions";
-  private static final JsonShape ADMISSION =
-      JsonShape.of("admission").text("peer").texts("collections").requiring("peer", "collections");
-  private static final String LIST =
-      """
-      {"type":"object","properties":{"closed":{"type":"boolean"},"open":{"type":"boolean"},
-      "peers":{"type":"array","items":%s},"rejected":{"type":"array","items":{"type":"object",
-      "properties":{"peer":{"type":"string"},"remedy":{"type":"string"}}}}}}\
-      """;
+
+  private record Admission(@Required String peer, @Required SortedSet<String> collections) {}
+
+  private record Rejection(String peer, String remedy) {}
+
+  private record Admissions(
+      boolean closed, boolean open, List<Admission> peers, List<Rejection> rejected) {}
 
   private AdmissionRoutes() {}
 
@@ -30,7 +30,7 @@ final class AdmissionRoutes {
         new P2pRoute(
             P2pEndpoints.api(
                     Method.GET, PATH, "peer_admissions", "List the admitted and the rejected peers")
-                .answers(LIST.formatted(ADMISSION.schema())),
+                .answers(Admissions.class),
             (replication, call) -> list(peers.get())),
         new P2pRoute(
             P2pEndpoints.api(
@@ -39,12 +39,10 @@ final class AdmissionRoutes {
                     "peer_admit",
                     "Set the collections of a peer: * for all, none to end its admission")
                 .codedErrors()
-                .jsonBody(ADMISSION),
+                .jsonBody(Admission.class),
             (replication, call) -> {
-              JsonMembers body = call.bodyJson(ADMISSION);
-              peers
-                  .get()
-                  .admit(PeerId.parse(body.text("peer")), Set.copyOf(body.texts("collections")));
+              Admission body = call.bodyJson(Admission.class);
+              peers.get().admit(PeerId.parse(body.peer()), Set.copyOf(body.collections()));
               return Response.empty();
             }),
         new P2pRoute(
@@ -71,27 +69,12 @@ final class AdmissionRoutes {
   }
 
   private static Response list(AdmittedPeers peers) {
-    var json = new JsonWriter().beginObject().name("closed").bool(peers.isClosed());
-    json.name("open").bool(peers.isOpen()).name("peers").beginArray();
-    peers
-        .all()
-        .forEach((peer, collections) -> {
-          PeerJson.write(
-              json.beginObject().name("peer").string(peer).name("collections"),
-              collections.stream().sorted().toList());
-          json.endObject();
-        });
-    json.endArray().name("rejected").beginArray();
-    peers
-        .refusals()
-        .remedies()
-        .forEach((peer, remedy) ->
-            json.beginObject()
-                .name("peer")
-                .string(peer.toString())
-                .name("remedy")
-                .string(remedy)
-                .endObject());
-    return Response.json(json.endArray().endObject());
+    List<Admission> admitted = new ArrayList<>();
+    peers.all().forEach((peer, names) -> admitted.add(new Admission(peer, new TreeSet<>(names))));
+    List<Rejection> rejected =
+        peers.refusals().remedies().entrySet().stream()
+            .map(it -> new Rejection(it.getKey().toString(), it.getValue()))
+            .toList();
+    return Response.json(new Admissions(peers.isClosed(), peers.isOpen(), admitted, rejected));
   }
 }

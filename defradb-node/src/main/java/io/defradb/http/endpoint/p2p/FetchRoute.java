@@ -1,18 +1,18 @@
 package io.defradb.http.endpoint.p2p;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.defradb.acp.NodeAccess;
-import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
 import io.defradb.http.Response;
-import io.defradb.json.JsonMembers;
-import io.defradb.json.JsonShape;
 import io.defradb.replication.DocumentHeads;
 import io.defradb.replication.FetchedDocument;
+import io.defradb.replication.PeerInfo;
 import io.defradb.replication.Replication;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Defines the HTTP endpoint {@code POST /api/v0/p2p/documents/fetch}, which makes the node fetch
@@ -21,19 +21,32 @@ import java.util.List;
  */
 final class FetchRoute {
   private static final int DOCUMENTS_MAX = 10_000;
-  private static final String RESULT =
-      """
-      {"type":"array","items":{"type":"object","properties":{"DocID":{"type":"string"},
-      "State":{"type":"string","enum":["applied","key_missing","failed"]},
-      "Error":{"type":"string"}}}}\
-      """;
 
-  private static final JsonShape SHAPE =
-      PeerJson.withPeer(JsonShape.of("http.fetchRequest"))
-          .text("Collection")
-          .objects(
-              "Documents",
-              JsonShape.of("http.documentHeads").text("DocID").texts("Heads").texts("Below"));
+  private record FetchRequest(
+      @JsonProperty("Info") @Nullable PeerInfo peer,
+      @JsonProperty("Collection") String collection,
+      @JsonProperty("Documents") List<DocumentHeads> documents) {}
+
+  private enum State {
+    APPLIED,
+    KEY_MISSING,
+    FAILED
+  }
+
+  private record Fetched(
+      @JsonProperty("DocID") String docId,
+      @JsonProperty("State") State state,
+      @JsonProperty("Error") String error) {
+    static Fetched of(FetchedDocument document) {
+      State state =
+          switch (document.state()) {
+            case APPLIED -> State.APPLIED;
+            case KEY_MISSING -> State.KEY_MISSING;
+            case FAILED, SKIPPED -> State.FAILED;
+          };
+      return new Fetched(document.docId(), state, document.error());
+    }
+  }
 
   private FetchRoute() {}
 
@@ -45,51 +58,31 @@ final class FetchRoute {
                     "/p2p/documents/fetch",
                     "peer_fetch_documents",
                     "Fetch documents with their history from one peer")
-                .jsonBody(SHAPE)
-                .answers(RESULT),
+                .jsonBody(FetchRequest.class)
+                .answersListOf(Fetched.class),
             FetchRoute::fetch));
   }
 
   private static Response fetch(Replication replication, HttpCall call) {
-    JsonMembers body = call.bodyJson(SHAPE);
+    FetchRequest body = call.bodyJson(FetchRequest.class);
     // The caller becomes the owner of documents that the peer gives to this node's identity.
     call.requireGranted(
         NodeAccess.Permission.PEER_CHANGE,
         transaction ->
             transaction.catalog().hasFieldPolicies()
-                && transaction.catalog().requireByName(body.text("Collection")).policy() != null,
+                && transaction.catalog().requireByName(body.collection()).policy() != null,
         "a fetch of protected documents on a node with protected fields");
-    if (body.get("Documents").size() > DOCUMENTS_MAX) {
+    if (body.documents().size() > DOCUMENTS_MAX) {
       throw new DefraException(
           ErrorCode.TOO_LARGE, "too many documents to fetch", "Max", DOCUMENTS_MAX);
     }
-    List<DocumentHeads> documents =
-        body.list(
-            "Documents",
-            document ->
-                new DocumentHeads(
-                    document.text("DocID"), document.texts("Heads"), document.texts("Below")));
     return new Response.Async(
         replication
-            .fetch(PeerJson.peer(body), body.text("Collection"), documents, call.principal())
-            .thenApply(FetchRoute::answer));
-  }
-
-  private static Response answer(List<FetchedDocument> fetched) {
-    var json = new JsonWriter().beginArray();
-    for (FetchedDocument document : fetched) {
-      json.beginObject().name("DocID").string(document.docId());
-      json.name("State").string(state(document.state()));
-      json.name("Error").string(document.error()).endObject();
-    }
-    return Response.json(json.endArray());
-  }
-
-  private static String state(FetchedDocument.State state) {
-    return switch (state) {
-      case APPLIED -> "applied";
-      case KEY_MISSING -> "key_missing";
-      case FAILED, SKIPPED -> "failed";
-    };
+            .fetch(
+                PeerJson.orEmpty(body.peer()),
+                body.collection(),
+                body.documents(),
+                call.principal())
+            .thenApply(fetched -> Response.json(fetched.stream().map(Fetched::of).toList())));
   }
 }

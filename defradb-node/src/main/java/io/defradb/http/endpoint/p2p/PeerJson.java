@@ -11,6 +11,7 @@ import io.defradb.replication.PeerInfo;
 import io.defradb.v019.json.JsonBody;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes a libp2p peer's ID and addresses, and lists of names, as JSON for the HTTP
@@ -37,13 +38,18 @@ public final class PeerJson {
     return json.endArray();
   }
 
+  /** Returns the peer of a request. A missing one has no ID, which replication rejects. */
+  static PeerInfo orEmpty(@Nullable PeerInfo peer) {
+    return peer == null ? new PeerInfo("", List.of()) : peer;
+  }
+
   /** Adds the member {@code Info}, a peer, to the shape of a body. */
-  public static JsonShape withPeer(JsonShape body) {
+  static JsonShape withPeer(JsonShape body) {
     return body.separate("Info", PEER);
   }
 
   /** Reads the peer from a body with that member. Missing values are empty. */
-  public static PeerInfo peer(JsonMembers body) {
+  static PeerInfo peer(JsonMembers body) {
     var info = new JsonMembers(body.get("Info"));
     return new PeerInfo(info.text("ID"), info.texts("Addrs"));
   }

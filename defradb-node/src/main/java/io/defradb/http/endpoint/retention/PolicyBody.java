@@ -6,9 +6,9 @@ import io.defradb.db.retention.policy.PolicyJson;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.graphql.execution.FilterText;
+import io.defradb.http.body.RecordShapes;
 import io.defradb.http.endpoint.p2p.PeerJson;
 import io.defradb.json.JsonMembers;
-import io.defradb.json.JsonShape;
 import io.defradb.json.MemberCheck;
 import io.defradb.replication.PeerInfo;
 import io.defradb.replication.Replication;
@@ -25,10 +25,6 @@ import org.jspecify.annotations.Nullable;
 final class PolicyBody {
   private static final String PEER_ID = "/p2p/";
 
-  private static final JsonShape SHAPE =
-      PolicyJson.SHAPE.selecting(
-          "evictAfter", "filter", "maxSize", "keepHistory", "confirmations", "connector");
-
   private PolicyBody() {}
 
   static RetentionPolicy read(JsonNode body, @Nullable Replication replication) {
@@ -37,7 +33,7 @@ final class PolicyBody {
         throw invalid(NearestName.unknown("field", "", field.getKey(), PolicyJson.FIELDS));
       }
     }
-    MemberCheck.require(body, SHAPE);
+    MemberCheck.require(body, RecordShapes.of(PolicyJson.class));
     if (body.hasNonNull("keepers") && !body.get("keepers").isArray()) {
       throw invalid("keepers must be an array");
     }

@@ -1,11 +1,12 @@
 package io.defradb.http.endpoint.retention;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.defradb.acp.NodeAccess.Permission;
 import io.defradb.db.Transaction;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.retention.Retention;
+import io.defradb.db.retention.StorageReport;
 import io.defradb.db.retention.policy.PolicyJson;
-import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.http.Endpoint;
@@ -14,6 +15,7 @@ import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
 import io.defradb.replication.Replication;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
@@ -34,6 +36,12 @@ public final class RetentionEndpoints {
   private final Supplier<Retention> retention;
   private final @Nullable Replication replication;
   private final Semaphore running = new Semaphore(RUNNING_MAX);
+
+  private record Storage(long storeBytes, long reclaimableBytes, List<Usage> collections) {}
+
+  private record Usage(@JsonUnwrapped StorageReport.Usage parts, long totalBytes) {}
+
+  private record Truncated(long count) {}
 
   private record Route(Operation operation, Function<HttpCall, Response> handler)
       implements Endpoint {
@@ -58,7 +66,7 @@ public final class RetentionEndpoints {
                     "retention_status",
                     "Show what retention policies remove, and what waits")
                 .query("collection", "Only this collection", TEXT)
-                .answers("{\"type\":\"array\",\"items\":" + RetentionJson.STATUS + "}"),
+                .answersListOf(RetentionStatusBody.class),
             this::status),
         slow(
             change(
@@ -67,8 +75,8 @@ public final class RetentionEndpoints {
                     "retention_set",
                     "Replace the retention policy of a collection")
                 .query("dry_run", "Only show what the policy would remove", FLAG)
-                .jsonBody(PolicyJson.SHAPE)
-                .answers(RetentionJson.STATUS),
+                .jsonBody(PolicyJson.class)
+                .answers(RetentionStatusBody.class),
             this::set),
         new Route(
             change(
@@ -79,7 +87,7 @@ public final class RetentionEndpoints {
             this::delete),
         slow(
             read("/storage", "storage_report", "Show the disk space of each collection")
-                .answers(RetentionJson.STORAGE),
+                .answers(Storage.class),
             this::storage),
         slow(
             change(
@@ -88,7 +96,7 @@ public final class RetentionEndpoints {
                     "collection_truncate",
                     "Remove all documents of a collection from this node only")
                 .query("force", "Also remove documents that peers or consumers still need", FLAG)
-                .answers("{\"type\":\"object\",\"properties\":{\"count\":{\"type\":\"integer\"}}}"),
+                .answers(Truncated.class),
             this::truncate));
   }
 
@@ -103,7 +111,7 @@ public final class RetentionEndpoints {
         .codedErrors();
   }
 
-  private Route slow(Operation operation, Function<HttpCall, JsonWriter> handler) {
+  private Route slow(Operation operation, Function<HttpCall, Response> handler) {
     return new Route(
         operation,
         call -> {
@@ -112,28 +120,28 @@ public final class RetentionEndpoints {
                 ErrorCode.BUSY, "too many retention requests are running, try again");
           }
           try {
-            return Response.json(handler.apply(call));
+            return handler.apply(call);
           } finally {
             running.release();
           }
         });
   }
 
-  private JsonWriter status(HttpCall call) {
+  private Response status(HttpCall call) {
     String only = call.query("collection");
-    var json = new JsonWriter().beginArray();
+    List<RetentionStatusBody> all = new ArrayList<>();
     for (String name : only == null ? retention.get().policies().keySet() : Set.of(only)) {
       if (only != null) {
         requireGranted(call, Permission.PEER_READ, name);
       } else if (call.isWithheld(Permission.PEER_READ, isProtected(name))) {
         continue;
       }
-      retention.get().status(name).ifPresent(status -> RetentionJson.status(json, status));
+      retention.get().status(name).map(RetentionStatusBody::of).ifPresent(all::add);
     }
-    return json.endArray();
+    return Response.json(all);
   }
 
-  private JsonWriter set(HttpCall call) {
+  private Response set(HttpCall call) {
     String name = call.pathParameter("name");
     requireGranted(call, Permission.SCHEMA_CHANGE, name);
     boolean isDryRun = call.queryFlag("dry_run");
@@ -142,7 +150,7 @@ public final class RetentionEndpoints {
     if (!isDryRun) {
       retention.get().set(name, policy);
     }
-    return RetentionJson.status(new JsonWriter(), retention.get().preview(name, policy));
+    return Response.json(RetentionStatusBody.of(retention.get().preview(name, policy)));
   }
 
   private Response delete(HttpCall call) {
@@ -161,19 +169,22 @@ public final class RetentionEndpoints {
   }
 
   /** The sizes show the lengths of protected values, and when they change. */
-  private JsonWriter storage(HttpCall call) {
+  private Response storage(HttpCall call) {
     call.requireGranted(
         Permission.PEER_READ,
         transaction -> transaction.catalog().hasFieldPolicies(),
         "the storage report of a node with protected fields");
-    return RetentionJson.storage(retention.get().storage());
+    StorageReport report = retention.get().storage();
+    List<Usage> usages =
+        report.collections().stream().map(it -> new Usage(it, it.totalBytes())).toList();
+    return Response.json(new Storage(report.storeBytes(), report.reclaimableBytes(), usages));
   }
 
-  private JsonWriter truncate(HttpCall call) {
+  private Response truncate(HttpCall call) {
     long count =
         retention
             .get()
             .truncate(call.pathParameter("name"), call.principal(), call.queryFlag("force"));
-    return new JsonWriter().beginObject().name("count").number(count).endObject();
+    return Response.json(new Truncated(count));
   }
 }

@@ -4,21 +4,19 @@ import io.defradb.acp.NodeAccess.Permission;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.ddl.SchemaFile;
-import io.defradb.document.JsonWriter;
 import io.defradb.http.Endpoint;
 import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
-import io.defradb.json.JsonShape;
+import java.util.List;
 
 /**
  * The HTTP endpoint {@code POST /api/v0/schema/apply}, which makes the node's types equal to an SDL
  * text, or only shows the steps.
  */
 record ApplySchemaEndpoint(Database database) implements Endpoint {
-  static final JsonShape PLAN =
-      JsonShape.of("plan").texts("steps").texts("added").texts("undeclared");
+  record Plan(List<String> steps, List<String> added, List<String> undeclared) {}
 
   @Override
   public Operation operation() {
@@ -31,7 +29,7 @@ record ApplySchemaEndpoint(Database database) implements Endpoint {
             "Make the types equal to those of an SDL text")
         .query("dryRun", "Try the steps, and change nothing", "{\"type\":\"boolean\"}")
         .textBody(SchemaEndpoints.TEXT_SCHEMA)
-        .answers(PLAN.schema())
+        .answers(Plan.class)
         .codedErrors();
   }
 
@@ -48,12 +46,7 @@ record ApplySchemaEndpoint(Database database) implements Endpoint {
   }
 
   static Response response(SchemaFile.Differences differences) {
-    var json = new JsonWriter().beginObject().name("steps").beginArray();
-    differences.steps().forEach(json::string);
-    json.endArray().name("added").beginArray();
-    differences.added().forEach(json::string);
-    json.endArray().name("undeclared").beginArray();
-    differences.undeclared().forEach(json::string);
-    return Response.json(json.endArray().endObject());
+    return Response.json(
+        new Plan(differences.steps(), differences.added(), differences.undeclared()));
   }
 }

@@ -21,7 +21,7 @@ record CompareSchemaEndpoint() implements Endpoint {
             SchemaEndpoints.TAG,
             "Compare the types with those of an SDL text")
         .textBody(SchemaEndpoints.TEXT_SCHEMA)
-        .answers(ApplySchemaEndpoint.PLAN.schema())
+        .answers(ApplySchemaEndpoint.Plan.class)
         .codedErrors();
   }
 

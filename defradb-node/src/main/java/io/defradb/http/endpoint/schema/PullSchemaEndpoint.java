@@ -1,9 +1,12 @@
 package io.defradb.http.endpoint.schema;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.acp.NodeAccess.Permission;
 import io.defradb.ddl.SchemaImport;
 import io.defradb.ddl.SchemaOffer;
-import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.http.Endpoint;
@@ -11,16 +14,13 @@ import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
-import io.defradb.http.SharedSchema;
-import io.defradb.http.endpoint.p2p.PeerJson;
-import io.defradb.json.JsonMembers;
-import io.defradb.json.JsonShape;
-import io.defradb.json.JsonType;
-import io.defradb.json.JsonType.ListOf;
+import io.defradb.json.SchemaKeywords;
+import io.defradb.json.Selector;
+import io.defradb.replication.PeerInfo;
 import io.defradb.replication.Replication;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,14 +31,17 @@ import org.jspecify.annotations.Nullable;
  */
 record PullSchemaEndpoint(SchemaImport schemaImport, @Nullable Replication replication)
     implements Endpoint {
-  private static final JsonShape BODY =
-      PeerJson.withPeer(JsonShape.of("http.pullSchemaRequest"))
-          .with(
-              "Definitions",
-              new ListOf(new JsonType.Described(SharedSchema.COLLECTION_DEFINITION.one())))
-          .texts("Collections")
-          .flag("MoveDocuments")
-          .selecting("Collections");
+  private record PullSchemaRequest(
+      @JsonProperty("Info") @Nullable PeerInfo peer,
+      @JsonProperty("Definitions")
+          @SchemaKeywords("{\"items\":{\"$ref\":\"#/components/schemas/collection_definition\"}}")
+          @Nullable List<ObjectNode> definitions,
+      @JsonProperty("Collections") @Selector List<String> collections,
+      @JsonProperty("MoveDocuments") boolean moveDocuments) {}
+
+  private record Pulled(
+      @JsonProperty("Collections") List<SchemaImport.Change> collections,
+      @JsonProperty("Omitted") List<String> omitted) {}
 
   @Override
   public Operation operation() {
@@ -49,30 +52,23 @@ record PullSchemaEndpoint(SchemaImport schemaImport, @Nullable Replication repli
             "pull_schema",
             SchemaEndpoints.TAG,
             "Take types from another node, with their versions and IDs")
-        .jsonBody(BODY)
-        .answers(
-            """
-            {"type":"object","properties":{"Omitted":{"type":"array","items":{"type":"string"}},
-             "Collections":{"type":"array","items":{"type":"object","properties":{
-             "Name":{"type":"string"},"CollectionID":{"type":"string"},"VersionID":{"type":"string"},
-             "Outcome":{"type":"string","enum":["added","extended","unchanged","replaced"]},
-             "MovedDocuments":{"type":"integer"}}}}}}\
-            """);
+        .jsonBody(PullSchemaRequest.class)
+        .answers(Pulled.class);
   }
 
   @Override
   public Response handle(HttpCall call) {
     call.requireNoTransaction();
-    JsonMembers body = call.bodyJson(BODY);
-    if (body.isSet("Info") == body.isSet("Definitions")) {
+    PullSchemaRequest body = call.bodyJson(PullSchemaRequest.class);
+    if ((body.peer() == null) == (body.definitions() == null)) {
       throw new DefraException(ErrorCode.INVALID_ARGUMENT, "give either Info or Definitions");
     }
     var request =
-        new SchemaImport.Request(
-            body.texts("Collections"), body.flag("MoveDocuments"), call.principal());
-    if (body.isSet("Definitions")) {
+        new SchemaImport.Request(body.collections(), body.moveDocuments(), call.principal());
+    if (body.definitions() != null) {
+      JsonNode definitions = JsonNodeFactory.instance.arrayNode().addAll(body.definitions());
       SchemaImport.Result result =
-          schemaImport.apply(SchemaOffer.read(body.get("Definitions"), List.of()), request);
+          schemaImport.apply(SchemaOffer.read(definitions, List.of()), request);
       if (replication != null) {
         replication.forget(result.droppedIds());
       }
@@ -84,12 +80,12 @@ record PullSchemaEndpoint(SchemaImport schemaImport, @Nullable Replication repli
     }
     return new Response.Async(
         replication
-            .pullSchema(PeerJson.peer(body), request)
+            .pullSchema(Objects.requireNonNull(body.peer()), request)
             .thenApply(PullSchemaEndpoint::response));
   }
 
   private static Response response(SchemaImport.Result result) {
-    var json = new JsonWriter().beginObject().name("Collections").beginArray();
+
     List<String> omitted = new ArrayList<>(result.omitted());
     result
         .keptDefaults()
@@ -99,11 +95,7 @@ record PullSchemaEndpoint(SchemaImport schemaImport, @Nullable Replication repli
                     + field
                     + ", because this node has its own: change it with `schema apply`"));
     for (SchemaImport.Change change : result.collections()) {
-      json.beginObject().name("Name").string(change.name());
-      json.name("CollectionID").string(change.collectionId());
-      json.name("VersionID").string(change.versionId());
-      json.name("Outcome").string(change.outcome().name().toLowerCase(Locale.ROOT));
-      json.name("MovedDocuments").number(change.movedDocuments()).endObject();
+
       if (change.outcome() == SchemaImport.Outcome.REPLACED) {
         omitted.add(
             "replicators and peer subscriptions of the former "
@@ -111,8 +103,6 @@ record PullSchemaEndpoint(SchemaImport schemaImport, @Nullable Replication repli
                 + ": set them again");
       }
     }
-    json.endArray().name("Omitted").beginArray();
-    omitted.forEach(json::string);
-    return Response.json(json.endArray().endObject());
+    return Response.json(new Pulled(result.collections(), omitted));
   }
 }

@@ -1,6 +1,8 @@
 package io.defradb.http.endpoint.store;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.defradb.db.verify.Observer;
+import io.defradb.json.SchemaKeywords;
 import java.util.concurrent.CompletionStage;
 
 /** The interface through which HTTP endpoints maintain the node's store. Thread-safe. */
@@ -12,7 +14,11 @@ public interface StoreControl {
    * @param values encrypted again since the rotation or the node started
    * @param blockingReason why the last attempt has failed; empty if it has not
    */
-  record Rotation(String state, boolean isOldKeyNeeded, long values, String blockingReason) {}
+  record Rotation(
+      @SchemaKeywords("{\"enum\":[\"encrypting\",\"compacting\",\"done\"]}") String state,
+      boolean isOldKeyNeeded,
+      long values,
+      @JsonProperty("obstacle") String blockingReason) {}
 
   /** Begins a key rotation, unless one is unfinished. Throws UNSUPPORTED without encryption. */
   void rotateKey();

@@ -1,7 +1,6 @@
 package io.defradb.http.endpoint.store;
 
 import io.defradb.acp.NodeAccess.Permission;
-import io.defradb.document.JsonWriter;
 import io.defradb.http.Endpoint;
 import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
@@ -14,12 +13,6 @@ import java.util.function.Function;
 
 /** Defines the endpoints that maintain the store. */
 public final class StoreEndpoints {
-  private static final String ROTATION =
-      """
-      {"type":"object","properties":{
-      "state":{"type":"string","enum":["encrypting","compacting","done"]},
-      "oldKeyNeeded":{"type":"boolean"},"values":{"type":"integer"},"obstacle":{"type":"string"}}}\
-      """;
 
   private static final String LINES = "application/x-ndjson";
   private static final String DEFAULT_RATE = "32MB";
@@ -61,29 +54,20 @@ public final class StoreEndpoints {
             rotation(Method.POST, "store_rotate_key", "Replace the store's encryption key"),
             call -> {
               store.rotateKey();
-              return json(store.rotation());
+              return Response.json(store.rotation());
             }),
         new Route(
             rotation(
                 Method.GET,
                 "store_key_rotation",
                 "Show whether the former encryption key is needed"),
-            call -> json(store.rotation())));
+            call -> Response.json(store.rotation())));
   }
 
   private static Operation rotation(Method method, String id, String summary) {
     return Operation.guarded(
             Permission.BACKUP_IMPORT, method, "/storage/key-rotation", id, "retention", summary)
         .codedErrors()
-        .answers(ROTATION);
-  }
-
-  private static Response json(StoreControl.Rotation rotation) {
-    var json = new JsonWriter().beginObject().name("state").string(rotation.state());
-    json.name("oldKeyNeeded")
-        .bool(rotation.isOldKeyNeeded())
-        .name("values")
-        .number(rotation.values());
-    return Response.json(json.name("obstacle").string(rotation.blockingReason()).endObject());
+        .answers(StoreControl.Rotation.class);
   }
 }

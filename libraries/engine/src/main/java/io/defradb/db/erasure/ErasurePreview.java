@@ -1,5 +1,6 @@
 package io.defradb.db.erasure;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.defradb.document.DocId;
 import java.util.List;
 
@@ -12,4 +13,7 @@ import java.util.List;
  * @param warnings the copies that the erasure would miss
  */
 public record ErasurePreview(
-    List<DocId> docIds, int deleted, List<DocId> unknown, List<String> warnings) {}
+    @JsonProperty("docIDs") List<DocId> docIds,
+    int deleted,
+    List<DocId> unknown,
+    List<String> warnings) {}

@@ -1,5 +1,6 @@
 package io.defradb.db.ingest;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.defradb.document.DocId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param offset the stored position after the batch
  */
-public record IngestResult(String feedId, long offset, List<Outcome> outcomes) {
+public record IngestResult(
+    String feedId, long offset, @JsonProperty("results") List<Outcome> outcomes) {
 
   /** The effect of one operation. */
   public enum Status {
@@ -47,7 +49,7 @@ public record IngestResult(String feedId, long offset, List<Outcome> outcomes) {
    *
    * @param docId {@code null} for a duplicate and for a truncate that has nothing left to delete
    */
-  public record Outcome(long offset, Status status, @Nullable DocId docId) {}
+  public record Outcome(long offset, Status status, @JsonProperty("docID") @Nullable DocId docId) {}
 
   public IngestResult {
     outcomes = List.copyOf(outcomes);

@@ -1,5 +1,7 @@
 package io.defradb.db.ingest;
 
+import io.defradb.json.Required;
+
 /**
  * Identifies a topic partition whose records a sink connector writes to the database, so that the
  * database can track the partition's offset. {@code sink}, {@code topic} and {@code partition}
@@ -7,7 +9,11 @@ package io.defradb.db.ingest;
  * replaced; they are empty if the sender does not know them.
  */
 public record SourcePartition(
-    String sink, String clusterId, String topic, String topicId, int partition) {
+    @Required String sink,
+    @Required String clusterId,
+    @Required String topic,
+    @Required String topicId,
+    @Required int partition) {
 
   /** Returns whether both can be the same source: their IDs are equal or unknown. */
   boolean agreesWith(SourcePartition other) {

@@ -97,26 +97,20 @@ public final class GoJsonWording implements JsonWording {
   }
 
   private static String type(JsonType type) {
-    if (type instanceof Int integer) {
-      return integer.name();
-    }
-    if (type instanceof ObjectOf object) {
-      return object.shape().name();
-    }
-    if (type instanceof ListOf list) {
-      return "[]" + element(list.parts());
-    }
-    if (type instanceof MapOf map) {
-      return "map[string]" + (map.parts() instanceof ObjectOf ? "*" : "") + type(map.parts());
-    }
-    return switch ((Simple) type) {
-      case ANY -> "interface {}";
-      case RAW -> "json.RawMessage";
-      case TEXT -> "string";
-      case FLAG -> "bool";
-      case NUMBER -> "float64";
-      case INTEGER -> "int64";
-      case OBJECT -> "map[string]interface {}";
+    return switch (type) {
+      case Int integer -> integer.name();
+      case ObjectOf object -> object.shape().name();
+      case ListOf(JsonType parts) -> "[]" + element(parts);
+      case MapOf(JsonType parts) ->
+          "map[string]" + (parts instanceof ObjectOf ? "*" : "") + type(parts);
+      case Simple.ANY -> "interface {}";
+      case Simple.RAW -> "json.RawMessage";
+      case Simple.TEXT -> "string";
+      case Simple.FLAG -> "bool";
+      case Simple.NUMBER -> "float64";
+      case Simple.INTEGER -> "int64";
+      case Simple.OBJECT -> "map[string]interface {}";
+      case JsonType.Described _ -> type(Simple.OBJECT);
     };
   }
 

@@ -1,44 +1,45 @@
 package io.defradb.db.retention.policy;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.policy.RetentionPolicy.Option;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
-import io.defradb.json.JsonShape;
-import io.defradb.json.JsonType;
+import io.defradb.json.Selector;
 import io.defradb.text.Quantities;
+import java.lang.reflect.RecordComponent;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Converts retention policies from and to the fields that the HTTP API and fleets share. Each
- * caller has its own form of the filter and of the keepers.
+ * The fields of a retention policy, which the HTTP API and fleets share. Each caller has its own
+ * form of the filter and of the keepers.
  */
-public final class PolicyJson {
-  /** The fields of a policy. */
-  public static final JsonShape SHAPE =
-      JsonShape.of("policy")
-          .text("evictAfter")
-          .with("filter", JsonShape.OBJECT_OR_TEXT)
-          .text("maxSize")
-          .text("keepHistory")
-          .with("keepers", new JsonType.ListOf(JsonShape.OBJECT_OR_TEXT))
-          .integer("confirmations")
-          .text("connector")
-          .flag("acceptLimits")
-          .flag("dropUnconfirmed")
-          .flag("writeOnce");
-
+@JsonInclude(NON_DEFAULT)
+public record PolicyJson(
+    @Selector String evictAfter,
+    @Selector @Nullable JsonNode filter,
+    @Selector String maxSize,
+    @Selector String keepHistory,
+    List<JsonNode> keepers,
+    @Selector long confirmations,
+    @Selector String connector,
+    boolean acceptLimits,
+    boolean dropUnconfirmed,
+    boolean writeOnce) {
   /** The names of all fields. */
-  public static final List<String> FIELDS = SHAPE.names();
-
-  private PolicyJson() {}
+  public static final List<String> FIELDS =
+      Stream.of(PolicyJson.class.getRecordComponents()).map(RecordComponent::getName).toList();
 
   /** Reads a policy. Numbers and booleans may be strings. Throws INVALID_ARGUMENT. */
   public static RetentionPolicy read(JsonNode json, String filter, List<String> keepers) {
@@ -78,32 +79,26 @@ public final class PolicyJson {
         options);
   }
 
-  /** Writes the fields that are set, without the filter. */
-  public static ObjectNode write(RetentionPolicy policy) {
-    ObjectNode json = JsonNodeFactory.instance.objectNode();
-    if (policy.evictAfter() != null) {
-      json.put("evictAfter", Quantities.formatAge(policy.evictAfter()));
-    }
-    if (policy.maxBytes() > 0) {
-      json.put("maxSize", Quantities.formatSize(policy.maxBytes()));
+  /** Returns the fields of a policy, with its parsed filter. */
+  public static PolicyJson of(RetentionPolicy policy, @Nullable JsonNode filter) {
+    var history = new StringJoiner(",");
+    if (policy.keepCommits() > 0) {
+      history.add(Integer.toString(policy.keepCommits()));
     }
     if (policy.keepFor() != null) {
-      json.put(
-          "keepHistory",
-          (policy.keepCommits() > 0 ? policy.keepCommits() + "," : "")
-              + Quantities.formatAge(policy.keepFor()));
-    } else if (policy.keepCommits() > 0) {
-      json.put("keepHistory", Integer.toString(policy.keepCommits()));
+      history.add(Quantities.formatAge(policy.keepFor()));
     }
-    policy.keepers().forEach(keeper -> json.withArrayProperty("keepers").add(keeper));
-    if (policy.confirmations() > 0) {
-      json.put("confirmations", policy.confirmations());
-    }
-    if (!policy.connector().isEmpty()) {
-      json.put("connector", policy.connector());
-    }
-    policy.options().stream().sorted().forEach(option -> json.put(name(option), true));
-    return json;
+    return new PolicyJson(
+        policy.evictAfter() == null ? "" : Quantities.formatAge(policy.evictAfter()),
+        filter,
+        policy.maxBytes() > 0 ? Quantities.formatSize(policy.maxBytes()) : "",
+        history.toString(),
+        policy.keepers().stream().<JsonNode>map(TextNode::new).toList(),
+        policy.confirmations(),
+        policy.connector(),
+        policy.options().contains(Option.ACCEPT_LIMITS),
+        policy.options().contains(Option.DROP_UNCONFIRMED),
+        policy.options().contains(Option.WRITE_ONCE));
   }
 
   private static String name(Option option) {
