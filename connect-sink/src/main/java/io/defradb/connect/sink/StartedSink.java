@@ -2,6 +2,7 @@ package io.defradb.connect.sink;
 
 import static java.util.Objects.requireNonNull;
 
+import io.defradb.client.NodeRefusal;
 import io.defradb.connect.settings.OutageLog;
 import io.defradb.connect.sink.dlq.DeadLetters;
 import io.defradb.connect.sink.mapping.Operation;
@@ -15,7 +16,6 @@ import io.defradb.connect.sink.write.IngestClient;
 import io.defradb.connect.sink.write.KnownPosition;
 import io.defradb.connect.sink.write.PartitionWriters;
 import io.defradb.connect.sink.write.PendingRecord;
-import io.defradb.connect.sink.write.RetryDelay;
 import io.defradb.connect.sink.write.TopicIdentity;
 import io.defradb.error.DefraException;
 import java.time.Clock;
@@ -157,7 +157,7 @@ final class StartedSink implements AutoCloseable {
         LOG.warn("Waiting for the node (attempt {}): {}", waits, e.getMessage());
       }
       metrics.connected(false);
-      Duration pause = RetryDelay.after(e.getCause(), settings.retryDelay());
+      Duration pause = NodeRefusal.pauseAfter(e.getCause(), settings.retryDelay());
       retryAt = System.nanoTime() + pause.toNanos();
       context.pause(ids(waiting));
       context.timeout(pause.toMillis());
@@ -477,7 +477,7 @@ final class StartedSink implements AutoCloseable {
     } catch (UnmappableRecordException e) {
       return new PendingRecord(record, null, e);
     } catch (RetriableException e) {
-      context.timeout(RetryDelay.after(e.getCause(), settings.retryDelay()).toMillis());
+      context.timeout(NodeRefusal.pauseAfter(e.getCause(), settings.retryDelay()).toMillis());
       throw e;
     }
   }

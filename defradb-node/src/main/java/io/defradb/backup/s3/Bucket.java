@@ -9,11 +9,13 @@ import com.github.davidmoten.aws.lw.client.xml.XmlParseException;
 import io.defradb.client.TrustedCertificates;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.retry.Backoff;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -33,7 +35,8 @@ final class Bucket {
   /** An endpoint that has never responded is more likely wrong than unavailable. */
   private static final int FIRST_ATTEMPTS = 4;
 
-  private static final long FIRST_PAUSE_MILLIS = 250;
+  private static final Backoff BACKOFF =
+      Backoff.doubling(Duration.ofMillis(250), Duration.ofSeconds(16));
   private static final Set<Integer> TEMPORARY = Set.of(408, 429, 500, 502, 503, 504);
 
   private final String address;
@@ -132,7 +135,7 @@ final class Bucket {
         }
       }
       try {
-        Thread.sleep(FIRST_PAUSE_MILLIS << (attempt - 1));
+        Thread.sleep(BACKOFF.step(attempt - 1));
       } catch (InterruptedException stop) {
         Thread.currentThread().interrupt();
         throw new InterruptedIOException(address);

@@ -2,7 +2,7 @@ package io.defradb.cli.command;
 
 import io.defradb.error.DefraException;
 import io.defradb.error.FileReason;
-import io.defradb.graphql.validation.Suggestions;
+import io.defradb.text.NearestName;
 import java.nio.file.InvalidPathException;
 import java.util.ArrayList;
 import java.util.List;
@@ -109,7 +109,7 @@ public final class Dispatcher {
     String near =
         group.entries().get().stream()
             .map(Entry::name)
-            .filter(name -> name.startsWith(typed) || Suggestions.distance(typed, name) <= 2)
+            .filter(name -> name.startsWith(typed) || NearestName.distance(typed, name) <= 2)
             .map(name -> "\t" + name + "\n")
             .collect(Collectors.joining());
     return near.isEmpty() ? "" : "\n\nDid you mean this?\n" + near;

@@ -1,6 +1,6 @@
 package io.defradb.cli.config;
 
-import io.defradb.graphql.validation.Suggestions;
+import io.defradb.text.NearestName;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -101,7 +101,7 @@ final class MisspelledSettings {
               setting.key(),
               setting.key().substring(setting.key().startsWith(API) ? API.length() : 0),
               Objects.requireNonNullElse(setting.flag(), setting.key()))) {
-        int typos = Suggestions.distance(letters(given), letters(right));
+        int typos = NearestName.distance(letters(given), letters(right));
         if (typos <= letters(right).length() / LETTERS_PER_TYPO) {
           fewest = Math.min(fewest, typos);
         }

@@ -1,6 +1,7 @@
 package io.defradb.cli.load;
 
 import io.defradb.cli.rows.RowSource;
+import io.defradb.file.DiskMap;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

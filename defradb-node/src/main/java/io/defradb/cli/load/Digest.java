@@ -2,6 +2,7 @@ package io.defradb.cli.load;
 
 import io.defradb.document.JsonWriter;
 import io.defradb.document.Value;
+import io.defradb.file.DiskMap;
 import io.defradb.multiformats.Sha256;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -9,7 +10,7 @@ import java.util.UUID;
 import java.util.function.Function;
 
 /** A hash of 128 bits, which stands for the values of a row or for a DocID. */
-record Digest(long high, long low) {
+record Digest(long high, long low) implements DiskMap.Key {
   private static final String DOC_ID_PREFIX = "bae-";
 
   /** Returns the digest of some fields, with their names. */

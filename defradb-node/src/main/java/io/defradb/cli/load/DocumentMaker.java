@@ -7,6 +7,7 @@ import io.defradb.cli.command.CommandException;
 import io.defradb.cli.rows.InputFile;
 import io.defradb.cli.rows.Row;
 import io.defradb.document.Value;
+import io.defradb.file.DiskMap;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,8 +1,9 @@
 package io.defradb.cli.load;
 
 import io.defradb.cli.cell.JsonInput;
-import io.defradb.cli.rows.InputFile;
 import io.defradb.document.JsonText;
+import io.defradb.file.DiskMap;
+import io.defradb.file.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,7 +22,7 @@ final class PairedDocuments implements Closeable {
 
   PairedDocuments(long expected) throws IOException {
     this.positions = new DiskMap(2, expected);
-    this.file = InputFile.temporary();
+    this.file = PrivateFiles.openTemporary();
   }
 
   /** Adds a document. All documents are added before the first is read. */

@@ -16,6 +16,7 @@ import io.defradb.document.Value;
 import io.defradb.document.ValueConverter;
 import io.defradb.document.ValueNotation;
 import io.defradb.error.DefraException;
+import io.defradb.file.DiskMap;
 import io.defradb.text.BooleanText;
 import java.io.Closeable;
 import java.io.IOException;

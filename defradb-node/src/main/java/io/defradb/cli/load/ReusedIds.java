@@ -1,6 +1,7 @@
 package io.defradb.cli.load;
 
 import io.defradb.document.Value;
+import io.defradb.file.DiskMap;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.Arrays;

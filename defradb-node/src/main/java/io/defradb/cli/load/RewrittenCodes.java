@@ -5,6 +5,7 @@ import io.defradb.cli.rows.Notes;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
 import io.defradb.document.ValueNotation;
+import io.defradb.file.DiskMap;
 import io.defradb.text.NumberText;
 import java.io.Closeable;
 import java.io.IOException;

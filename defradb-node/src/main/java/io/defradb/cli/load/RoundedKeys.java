@@ -2,6 +2,7 @@ package io.defradb.cli.load;
 
 import io.defradb.cli.command.CommandException;
 import io.defradb.document.Value;
+import io.defradb.file.DiskMap;
 import java.io.Closeable;
 import java.io.IOException;
 import java.math.BigDecimal;

@@ -1,5 +1,6 @@
 package io.defradb.cli.load;
 
+import io.defradb.file.DiskMap;
 import java.io.Closeable;
 import java.io.IOException;
 

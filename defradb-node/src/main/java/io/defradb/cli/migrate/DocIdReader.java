@@ -3,6 +3,7 @@ package io.defradb.cli.migrate;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.cli.command.CommandException;
 import io.defradb.client.oneshot.OneShotClient;
+import io.defradb.file.PrivateFiles;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -10,8 +11,6 @@ import java.io.InputStreamReader;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,13 +27,7 @@ final class DocIdReader implements AutoCloseable {
   private final BufferedReader docIds;
 
   DocIdReader(NodeApi node, String collection) throws IOException {
-    // On Linux and macOS the file loses its name at once, so a kill leaves nothing behind.
-    this.file =
-        FileChannel.open(
-            Files.createTempFile("defradb-migrate", ".txt"),
-            StandardOpenOption.READ,
-            StandardOpenOption.WRITE,
-            StandardOpenOption.DELETE_ON_CLOSE);
+    this.file = PrivateFiles.openTemporary();
     try {
       copy(node, collection);
       this.docIds =

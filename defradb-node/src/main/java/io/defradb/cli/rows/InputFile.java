@@ -3,6 +3,7 @@ package io.defradb.cli.rows;
 import io.defradb.cli.command.CommandException;
 import io.defradb.cli.command.Console;
 import io.defradb.error.FileReason;
+import io.defradb.file.PrivateFiles;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.IOException;
@@ -13,7 +14,6 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.util.zip.GZIPInputStream;
@@ -54,7 +54,7 @@ public final class InputFile implements Closeable {
   }
 
   private static InputFile copy(String name, InputStream pipe) throws IOException {
-    FileChannel copy = temporary();
+    FileChannel copy = PrivateFiles.openTemporary();
     try {
       pipe.transferTo(Channels.newOutputStream(copy));
       return new InputFile(name, copy);
@@ -62,15 +62,6 @@ public final class InputFile implements Closeable {
       copy.close();
       throw new CommandException("copy " + name + " to a temporary file: " + FileReason.of(e), e);
     }
-  }
-
-  /** Opens a private file that disappears when it is closed or the process exits. */
-  public static FileChannel temporary() throws IOException {
-    return FileChannel.open(
-        Files.createTempFile("defradb-import-", null),
-        StandardOpenOption.READ,
-        StandardOpenOption.WRITE,
-        StandardOpenOption.DELETE_ON_CLOSE);
   }
 
   /** Returns the name for messages. */

@@ -1,5 +1,6 @@
 package io.defradb.http.acme;
 
+import io.defradb.retry.Backoff;
 import java.io.IOException;
 import java.net.URI;
 import java.security.GeneralSecurityException;
@@ -32,8 +33,8 @@ record CertificateOrder(
     InstantSource clock,
     ThreadFactory threads) {
   private static final Duration WAIT_MAX = Duration.ofMinutes(2);
-  private static final long FIRST_POLL_MILLIS = 250;
-  private static final long POLL_MILLIS_MAX = 4_000;
+  private static final Backoff POLLS =
+      Backoff.doubling(Duration.ofMillis(250), Duration.ofSeconds(4));
 
   X509Certificate run(Session session)
       throws AcmeException, IOException, GeneralSecurityException, InterruptedException {
@@ -90,12 +91,12 @@ record CertificateOrder(
       throws AcmeException, InterruptedException {
     long deadline = System.nanoTime() + WAIT_MAX.toNanos();
     long requestedMillis = 0;
-    for (long millis = FIRST_POLL_MILLIS; ; millis = Math.min(2 * millis, POLL_MILLIS_MAX)) {
+    for (int poll = 0; ; poll++) {
       long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
       if (leftMillis <= 0) {
         throw new AcmeException("the authority did not complete the order in time");
       }
-      Thread.sleep(Math.min(Math.max(millis, requestedMillis), leftMillis));
+      Thread.sleep(Math.min(Math.max(POLLS.step(poll).toMillis(), requestedMillis), leftMillis));
       requestedMillis =
           order.fetch().map(time -> Duration.between(clock.instant(), time).toMillis()).orElse(0L);
       if (order.getStatus() == expected) {

@@ -1,5 +1,6 @@
 package io.defradb.http.acme;
 
+import io.defradb.retry.Backoff;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,6 +10,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class OrderBackoff {
   /** The pauses after failed orders. Let's Encrypt allows five failed validations per hour. */
-  private static final List<Integer> PAUSE_MINUTES = List.of(1, 4, 15, 45, 120, 360);
+  private static final Backoff PAUSES =
+      Backoff.intervals(Stream.of(1, 4, 15, 45, 120, 360).map(Duration::ofMinutes).toList());
 
   /** The longest period of Let's Encrypt's rate limits. */
   private static final Duration RETRY_AFTER_MAX = Duration.ofDays(7);
@@ -60,9 +63,12 @@ final class OrderBackoff {
 
   /** Counts an order before it is sent, so that it also counts if the process is killed. */
   void recordOrder() throws IOException {
-    int step = Math.min(state.orders, PAUSE_MINUTES.size() - 1);
-    Instant next = clock.instant().plus(Duration.ofMinutes(PAUSE_MINUTES.get(step)));
-    store(new State(step + 1, next, "the last order was interrupted"));
+    Instant next = clock.instant().plus(PAUSES.step(state.orders));
+    store(
+        new State(
+            Math.min(state.orders, PAUSES.steps().size() - 1) + 1,
+            next,
+            "the last order was interrupted"));
   }
 
   /**

@@ -7,6 +7,7 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.time.Duration;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown by the HTTP client when a DefraDB node returns an error response. {@link #answer} contains
@@ -42,6 +43,16 @@ public final class NodeRefusal extends DefraException {
    */
   public Duration retryAfter() {
     return retryAfter;
+  }
+
+  /**
+   * Returns the planned pause before a retry, or the failure's {@link #retryAfter} if that is
+   * longer.
+   */
+  public static Duration pauseAfter(@Nullable Throwable failure, Duration planned) {
+    return failure instanceof NodeRefusal refusal && refusal.retryAfter.compareTo(planned) > 0
+        ? refusal.retryAfter
+        : planned;
   }
 
   /** Returns the whole error object; empty if the response had none. */

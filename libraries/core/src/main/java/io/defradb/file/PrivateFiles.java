@@ -1,11 +1,13 @@
 package io.defradb.file;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -28,6 +30,15 @@ public final class PrivateFiles {
   /** Returns attributes for the methods of {@link Files} that create a file. */
   public static FileAttribute<?>[] file() {
     return attributes("rw-------");
+  }
+
+  /** Opens a temporary file that disappears when it is closed or the process ends. */
+  public static FileChannel openTemporary() throws IOException {
+    return FileChannel.open(
+        Files.createTempFile("defradb-", null),
+        StandardOpenOption.READ,
+        StandardOpenOption.WRITE,
+        StandardOpenOption.DELETE_ON_CLOSE);
   }
 
   /** Creates a folder and its missing parents, so that they survive a power failure. */

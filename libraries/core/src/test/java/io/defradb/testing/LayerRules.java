@@ -62,6 +62,7 @@ public abstract class LayerRules {
           "identity",
           "storage",
           "proxy",
+          "retry",
           "logging",
           "cache",
           "heap",
@@ -130,6 +131,7 @@ public abstract class LayerRules {
                         "io.defradb.error..",
                         "io.defradb.logging..",
                         "io.defradb.proxy..",
+                        "io.defradb.retry..",
                         "io.defradb.multiformats..",
                         "io.defradb.crypto..")))
         .allowEmptyShould(isPartial())

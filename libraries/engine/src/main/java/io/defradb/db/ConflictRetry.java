@@ -1,7 +1,7 @@
 package io.defradb.db;
 
 import io.defradb.error.DefraException;
-import io.defradb.error.ErrorCode;
+import io.defradb.retry.Backoff;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -24,15 +24,7 @@ public record ConflictRetry(int retriesMax) {
    * @throws DefraException TXN_CONFLICT if the last attempt conflicted, too
    */
   public <T extends @Nullable Object> T run(Supplier<T> work) {
-    for (int retry = 0; ; retry++) {
-      try {
-        return work.get();
-      } catch (DefraException e) {
-        if (e.code() != ErrorCode.TXN_CONFLICT || retry >= retriesMax) {
-          throw e;
-        }
-      }
-    }
+    return Backoff.NONE.retryConflicts(retriesMax, work);
   }
 
   /** Runs {@code work} as {@link #run} does, without a result. */

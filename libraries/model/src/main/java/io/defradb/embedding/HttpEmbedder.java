@@ -8,6 +8,7 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.identity.BearerTokens;
 import io.defradb.json.JsonTrees;
+import io.defradb.retry.Backoff;
 import io.defradb.schema.CollectionVersion.VectorEmbedding;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -43,7 +44,8 @@ public final class HttpEmbedder implements Embedder {
       Map.of("ollama", "http://localhost:11434/api", OPENAI, "https://api.openai.com/v1");
   private static final double LENGTH_TOLERANCE = 1e-6;
   private static final int STATUS_OK = 200;
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
+  private static final Backoff BACKOFF =
+      Backoff.doubling(Duration.ofMillis(250), Duration.ofHours(1));
   private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final Supplier<HttpClient> http;
@@ -93,13 +95,14 @@ public final class HttpEmbedder implements Embedder {
     boolean isOpenAi = how.provider().equals(OPENAI);
     HttpRequest request = request(how, isOpenAi, text);
     long pausesEndNanos = System.nanoTime() + limits.answerMax().toNanos();
-    for (Duration backoff = FIRST_PAUSE; ; backoff = backoff.multipliedBy(2)) {
+    for (int retry = 0; ; retry++) {
       HttpResponse<byte[]> response = send(request, waiting);
       if (response.statusCode() == STATUS_OK) {
         List<Float> vector = vector(response.body(), isOpenAi);
         return isOpenAi ? vector : ofLengthOne(vector);
       }
       var error = new ProviderError(response);
+      Duration backoff = BACKOFF.step(retry);
       Duration asked = error.retryAfter().orElse(Duration.ZERO);
       Duration pause = asked.compareTo(backoff) > 0 ? asked : backoff;
       Duration left = Duration.ofNanos(pausesEndNanos - System.nanoTime());

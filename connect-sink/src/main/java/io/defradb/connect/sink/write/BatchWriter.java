@@ -10,6 +10,7 @@ import io.defradb.connect.sink.metrics.SinkMetrics;
 import io.defradb.connect.sink.write.IngestClient.OperationResult;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.retry.Backoff;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
@@ -252,7 +253,6 @@ final class BatchWriter {
    * a provider has failed: the complete batch might never succeed, but a part of it can.
    */
   private boolean isStored(Batch batch) throws InterruptedException {
-    Duration delay = retryDelay;
     for (int attempt = 0; ; attempt++) {
       try {
         send(batch);
@@ -280,7 +280,9 @@ final class BatchWriter {
                   + failure.getMessage(),
               failure);
         }
-        Duration pause = RetryDelay.after(failure, delay);
+        Duration delay =
+            attempt == 0 ? retryDelay : Backoff.doubling(retryDelay, DELAY_MAX).step(attempt);
+        Duration pause = NodeRefusal.pauseAfter(failure, delay);
         if (OutageLog.isDue(attempt + 1)) {
           LOG.warn(
               "A batch of {} up to offset {} failed {} times, retrying in {} ms: {}",
@@ -295,7 +297,6 @@ final class BatchWriter {
           adaptiveBatchSize.failed(batch.records().size());
           return false;
         }
-        delay = delay.multipliedBy(2).compareTo(DELAY_MAX) > 0 ? DELAY_MAX : delay.multipliedBy(2);
       }
     }
   }

@@ -3,6 +3,7 @@ package io.defradb.connect.sink.write;
 import io.defradb.connect.sink.write.IngestClient.PeerProgress;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.retry.Backoff;
 import java.time.Duration;
 import java.util.List;
 
@@ -12,8 +13,8 @@ import java.util.List;
  */
 final class ReplicationWaiter {
   private static final long UNKNOWN = -1;
-  private static final Duration PAUSE = Duration.ofMillis(5);
-  private static final Duration PAUSE_MAX = Duration.ofMillis(200);
+  private static final Backoff POLLS =
+      Backoff.doubling(Duration.ofMillis(5), Duration.ofMillis(200));
 
   private final IngestClient route;
   private final int peers;
@@ -36,7 +37,7 @@ final class ReplicationWaiter {
     }
     long begin = System.nanoTime();
     long wanted = UNKNOWN;
-    for (Duration pause = PAUSE; ; pause = longer(pause)) {
+    for (int poll = 0; ; poll++) {
       List<PeerProgress> progress = route.peers();
       if (wanted == UNKNOWN) { // the first response after the batch includes it
         wanted = progress.stream().mapToLong(PeerProgress::newest).max().orElse(UNKNOWN);
@@ -49,13 +50,8 @@ final class ReplicationWaiter {
         throw new DefraException(
             ErrorCode.BUSY, "too few peers have stored the batch", "Wanted", peers, "Have", have);
       }
-      Thread.sleep(pause.toMillis());
+      Thread.sleep(POLLS.step(poll).toMillis());
     }
-  }
-
-  private static Duration longer(Duration pause) {
-    Duration twice = pause.multipliedBy(2);
-    return twice.compareTo(PAUSE_MAX) > 0 ? PAUSE_MAX : twice;
   }
 
   private static long count(List<PeerProgress> progress, long wanted) {

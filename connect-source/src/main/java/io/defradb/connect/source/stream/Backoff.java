@@ -21,7 +21,7 @@ public final class Backoff {
 
   private final String what;
   private final ReadLimits limits;
-  private Duration next;
+  private final io.defradb.retry.Backoff backoff;
   private long failures;
 
   /**
@@ -30,7 +30,7 @@ public final class Backoff {
   public Backoff(String what, ReadLimits limits) {
     this.what = what;
     this.limits = limits;
-    this.next = first();
+    this.backoff = io.defradb.retry.Backoff.doubling(FIRST, limits.pauseMax());
   }
 
   /**
@@ -49,15 +49,6 @@ public final class Backoff {
       LOG.info("Request for {} succeeded after {} failures", what, failures);
     }
     failures = 0;
-    next = first();
-  }
-
-  private Duration first() {
-    return shorter(FIRST);
-  }
-
-  private Duration shorter(Duration pause) {
-    return pause.compareTo(limits.pauseMax()) < 0 ? pause : limits.pauseMax();
   }
 
   /** Returns the next pause. Throws after too many consecutive failures. */
@@ -70,9 +61,6 @@ public final class Backoff {
     if (OutageLog.isDue(failures)) {
       LOG.warn("Request for {} failed ({} times in a row): {}", what, failures, e.getMessage());
     }
-    Duration pause = next;
-    next = shorter(pause.multipliedBy(2));
-    Duration requested = e instanceof NodeRefusal refusal ? refusal.retryAfter() : Duration.ZERO;
-    return requested.compareTo(pause) > 0 ? requested : pause;
+    return NodeRefusal.pauseAfter(e, backoff.step(failures - 1));
   }
 }

@@ -4,10 +4,11 @@ import io.defradb.error.DefraException;
 import io.defradb.libp2p.address.AddressReach;
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.retry.Backoff;
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 
 /**
  * Applies a backoff to peer addresses that a libp2p host failed to dial, so that repeated failures
@@ -17,14 +18,14 @@ import java.util.Optional;
  */
 final class DialBackoff {
   private static final int ADDRESSES_MAX = 4096;
-  private static final Duration BASE_DELAY = Duration.ofSeconds(5);
-  private static final Duration DELAY_MAX = Duration.ofMinutes(5);
-  private static final Duration LOCAL_BASE_DELAY = Duration.ofMillis(100);
-  private static final Duration LOCAL_DELAY_MAX = Duration.ofSeconds(5);
+  private static final Backoff PUBLIC =
+      Backoff.growing(n -> Duration.ofSeconds(5 + (long) n * n), Duration.ofMinutes(5));
+  private static final Backoff LOCAL =
+      Backoff.growing(n -> Duration.ofMillis(100L * n * n), Duration.ofSeconds(5));
 
   private record Failed(int count, long untilNanos, DefraException cause) {}
 
-  private final Map<Multiaddr, Failed> failed = new LinkedHashMap<>();
+  private final SequencedMap<Multiaddr, Failed> failed = new LinkedHashMap<>();
 
   /**
    * Returns the address to use with the other methods. It includes the ID of a peer behind a relay,
@@ -52,21 +53,11 @@ final class DialBackoff {
   void failed(Multiaddr address, long nowNanos, DefraException cause) {
     Failed last = failed.remove(address);
     int count = last == null ? 1 : Math.min(last.count + 1, 1000);
-    failed.put(address, new Failed(count, nowNanos + delay(address, count).toNanos(), cause));
+    Duration delay = (address.reach() == AddressReach.PUBLIC ? PUBLIC : LOCAL).step(count - 1);
+    failed.put(address, new Failed(count, nowNanos + delay.toNanos(), cause));
     if (failed.size() > ADDRESSES_MAX) {
-      var oldest = failed.keySet().iterator();
-      oldest.next();
-      oldest.remove();
+      failed.pollFirstEntry();
     }
-  }
-
-  private static Duration delay(Multiaddr address, int count) {
-    long squared = (long) count * count;
-    boolean isLocal = address.reach() != AddressReach.PUBLIC;
-    Duration delay =
-        isLocal ? LOCAL_BASE_DELAY.multipliedBy(squared) : BASE_DELAY.plusSeconds(squared);
-    Duration max = isLocal ? LOCAL_DELAY_MAX : DELAY_MAX;
-    return delay.compareTo(max) < 0 ? delay : max;
   }
 
   void reached(Multiaddr address) {

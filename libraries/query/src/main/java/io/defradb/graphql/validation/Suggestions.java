@@ -1,5 +1,6 @@
 package io.defradb.graphql.validation;
 
+import io.defradb.text.NearestName;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -43,7 +44,7 @@ public final class Suggestions {
     for (String name : names) {
       int tolerated = Math.max(1, Math.max(written.length() / 2, name.length() / 2));
       if (Math.abs(written.length() - name.length()) <= tolerated) {
-        int distance = distance(written, name);
+        int distance = NearestName.distance(written, name);
         if (distance <= tolerated) {
           near.add(new Near(name, distance));
         }
@@ -51,28 +52,5 @@ public final class Suggestions {
     }
     near.sort(Comparator.comparingInt(Near::distance).thenComparing(Near::name));
     return near.stream().limit(SHOWN_MAX).map(it -> '"' + it.name() + '"').toList();
-  }
-
-  /**
-   * Returns the Levenshtein distance: the number of insertions, deletions and substitutions that
-   * turn {@code a} into {@code b}.
-   */
-  public static int distance(String a, String b) {
-    int[] above = new int[b.length() + 1];
-    int[] row = new int[b.length() + 1];
-    for (int k = 0; k <= b.length(); k++) {
-      above[k] = k;
-    }
-    for (int i = 1; i <= a.length(); i++) {
-      row[0] = i;
-      for (int k = 1; k <= b.length(); k++) {
-        int substituted = above[k - 1] + (a.charAt(i - 1) == b.charAt(k - 1) ? 0 : 1);
-        row[k] = Math.min(substituted, Math.min(above[k], row[k - 1]) + 1);
-      }
-      int[] spent = above;
-      above = row;
-      row = spent;
-    }
-    return above[b.length()];
   }
 }

@@ -590,9 +590,9 @@ class BackupRoundTripTest {
 
   @Test
   void givenManyDocuments_whenTheirDocIdsAreKeptInAFile_thenEachIsFound() throws IOException {
-    try (DocIdFile file = DocIdFile.create(10)) {
+    try (var file = new DocIdMap(10)) {
       for (int i = 0; i < 1_000; i++) {
-        file.put(docId(1, i), new ImportedDocuments.Imported(docId(2, i), docId(3, i)));
+        file.add(docId(1, i), new ImportedDocuments.Imported(docId(2, i), docId(3, i)));
       }
       for (int i = 0; i < 1_000; i++) {
         assertThat(file.find(docId(1, i)))

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.defradb.error.DefraException;
 import io.defradb.multiformats.Sha256;
+import io.defradb.retry.Backoff;
 import io.defradb.sourcehub.wire.Cosmos;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -22,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TransactionSender {
   private static final Duration CONFIRMATION_MAX = Duration.ofSeconds(30);
-  private static final long FIRST_PAUSE_MILLIS = 10;
-  private static final long PAUSE_MAX_MILLIS = 250;
+  private static final Backoff POLLS =
+      Backoff.doubling(Duration.ofMillis(10), Duration.ofMillis(250));
   private static final int ATTEMPTS_MAX = 5;
   private static final String SDK = "sdk";
   private static final int IN_MEMPOOL = 19;
@@ -106,11 +107,10 @@ public final class TransactionSender {
 
   private CometClient.Result await(Sent sent, Runnable waiting) {
     long began = System.nanoTime();
-    long pause = FIRST_PAUSE_MILLIS;
-    while (System.nanoTime() - began < CONFIRMATION_MAX.toNanos()) {
+    for (int poll = 0; System.nanoTime() - began < CONFIRMATION_MAX.toNanos(); poll++) {
       waiting.run();
       try {
-        Thread.sleep(pause);
+        Thread.sleep(POLLS.step(poll));
       } catch (InterruptedException stop) {
         throw ChainErrors.interrupted();
       }
@@ -118,7 +118,6 @@ public final class TransactionSender {
       if (result.isPresent()) {
         return result.get();
       }
-      pause = Math.min(2 * pause, PAUSE_MAX_MILLIS);
     }
     throw ChainErrors.unavailable(
         "the transaction "

@@ -11,6 +11,7 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.protocol.identify.ObservedAddresses;
 import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.logging.Loggers;
+import io.defradb.retry.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -40,10 +41,9 @@ public final class Reachability implements AutoCloseable {
   /** Pause between the checks of different addresses. */
   private static final Duration NEXT_PAUSE = Duration.ofSeconds(1);
 
-  /** Bounds of the pause after all peers have refused. It doubles while none checks an address. */
-  private static final Duration REFUSED_PAUSE_MIN = Duration.ofSeconds(30);
-
-  private static final Duration REFUSED_PAUSE_MAX = Duration.ofMinutes(15);
+  /** The pauses after all peers have refused. They double while none checks an address. */
+  private static final Backoff REFUSED_PAUSES =
+      Backoff.doubling(Duration.ofSeconds(30), Duration.ofMinutes(15));
 
   /** Addresses that are checked at most. */
   private static final int ADDRESSES_MAX = 16;
@@ -84,7 +84,7 @@ public final class Reachability implements AutoCloseable {
   /** The connected peers that did not check any of the addresses due. */
   private final Set<Refusal> refused = new HashSet<>();
 
-  private Duration refusedPause = REFUSED_PAUSE_MIN;
+  private int refusedRounds;
 
   /** True if no peer is left to query until {@link #retryNanos}, except for new ones. */
   private boolean areAllAsked;
@@ -168,7 +168,7 @@ public final class Reachability implements AutoCloseable {
   /** Asks all peers again, because this host has other addresses. */
   private void moved() {
     resetRefusals();
-    refusedPause = REFUSED_PAUSE_MIN;
+    refusedRounds = 0;
     askSoon();
   }
 
@@ -242,9 +242,7 @@ public final class Reachability implements AutoCloseable {
   private void planRetry(long now) {
     if (!areAllAsked) {
       areAllAsked = true;
-      retryNanos = now + refusedPause.toNanos();
-      Duration doubled = refusedPause.multipliedBy(2);
-      refusedPause = doubled.compareTo(REFUSED_PAUSE_MAX) < 0 ? doubled : REFUSED_PAUSE_MAX;
+      retryNanos = now + REFUSED_PAUSES.step(refusedRounds++).toNanos();
     }
     plan(Duration.ofNanos(retryNanos - now));
   }
@@ -288,7 +286,7 @@ public final class Reachability implements AutoCloseable {
     if (results.isEmpty()) {
       refused.add(server.refusal());
     } else {
-      refusedPause = REFUSED_PAUSE_MIN;
+      refusedRounds = 0;
     }
     long now = host.loop().nanoTime();
     results.forEach((address, isReached) -> verdicts.count(address, isReached, now));

@@ -2,10 +2,10 @@ package io.defradb.libp2p.protocol.dcutr;
 
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.retry.Backoff;
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 
 /**
@@ -14,8 +14,8 @@ import java.util.Set;
  */
 final class UpgradeBackoff {
   private static final int PEERS_MAX = 512;
-  private static final List<Duration> PAUSES =
-      List.of(
+  private static final Backoff PAUSES =
+      Backoff.of(
           Duration.ofSeconds(30),
           Duration.ofMinutes(2),
           Duration.ofMinutes(10),
@@ -29,7 +29,7 @@ final class UpgradeBackoff {
    */
   private record Failures(int count, long lastNanos, Set<Multiaddr> addresses) {}
 
-  private final Map<PeerId, Failures> failed = new LinkedHashMap<>();
+  private final SequencedMap<PeerId, Failures> failed = new LinkedHashMap<>();
 
   /** Returns whether the last attempt failed. */
   synchronized boolean hasFailed(PeerId peer) {
@@ -46,22 +46,17 @@ final class UpgradeBackoff {
       return Duration.ZERO;
     }
     int count = last.addresses.equals(addresses) ? last.count : 1;
-    Duration pause = PAUSES.get(Math.min(count, PAUSES.size()) - 1);
+    Duration pause = PAUSES.step(count - 1);
     long leftNanos = pause.toNanos() - (nowNanos - last.lastNanos);
     return Duration.ofNanos(Math.max(0, leftNanos));
   }
 
   synchronized void failed(PeerId peer, Set<Multiaddr> addresses, long nowNanos) {
     Failures last = failed.remove(peer);
-    int count =
-        last == null || !last.addresses.equals(addresses)
-            ? 1
-            : Math.min(last.count + 1, PAUSES.size());
+    int count = last == null || !last.addresses.equals(addresses) ? 1 : last.count + 1;
     failed.put(peer, new Failures(count, nowNanos, Set.copyOf(addresses)));
     if (failed.size() > PEERS_MAX) {
-      var oldest = failed.keySet().iterator();
-      oldest.next();
-      oldest.remove();
+      failed.pollFirstEntry();
     }
   }
 

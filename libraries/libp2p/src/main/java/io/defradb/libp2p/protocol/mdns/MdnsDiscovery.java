@@ -9,6 +9,7 @@ import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.libp2p.transport.MulticastGroup;
 import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
+import io.defradb.retry.Backoff;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -29,8 +30,8 @@ public final class MdnsDiscovery implements AutoCloseable {
 
   private static final String NAME_LETTERS = "abcdefghijklmnopqrstuvwxyz0123456789";
   private static final int NAME_LENGTH = 40;
-  private static final Duration FIRST_PAUSE = Duration.ofSeconds(4);
-  private static final Duration LAST_PAUSE = Duration.ofMinutes(2);
+  private static final Backoff QUERY_PAUSES =
+      Backoff.doubling(Duration.ofSeconds(4), Duration.ofMinutes(2));
 
   /**
    * The random delay of an announcement, so that not all peers respond at once (RFC 6762, section
@@ -57,7 +58,7 @@ public final class MdnsDiscovery implements AutoCloseable {
   private final String name;
   private final RecentPeers recent = new RecentPeers();
   private final AtomicInteger waiting = new AtomicInteger();
-  private Duration pause = FIRST_PAUSE;
+  private int queries;
   private EventLoop.@Nullable Timer query;
   private EventLoop.@Nullable Timer announcement;
   private long nextAnnouncementNanos;
@@ -90,7 +91,7 @@ public final class MdnsDiscovery implements AutoCloseable {
     if (query != null) {
       query.cancel();
     }
-    pause = FIRST_PAUSE;
+    queries = 0;
     recent.allowAgain();
     announceSoon();
     query();
@@ -107,9 +108,8 @@ public final class MdnsDiscovery implements AutoCloseable {
   private void query() {
     if (!isClosed) {
       group.send(DnsMessage.query());
-      query = host.loop().scheduleRecurring("Querying mDNS", pause, this::query);
-      Duration doubled = pause.multipliedBy(2);
-      pause = doubled.compareTo(LAST_PAUSE) < 0 ? doubled : LAST_PAUSE;
+      query =
+          host.loop().scheduleRecurring("Querying mDNS", QUERY_PAUSES.step(queries++), this::query);
     }
   }
 
