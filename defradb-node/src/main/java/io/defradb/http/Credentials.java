@@ -20,6 +20,11 @@ public record Credentials(
     String login,
     BooleanSupplier isCurrent,
     BooleanSupplier isUnrevoked) {
+  /** The kinds of login with a secret that the node or its provider has issued. */
+  public static final String API_KEY = "api-key";
+
+  public static final String OIDC = "oidc";
+
   public static final Credentials ANONYMOUS =
       new Credentials(Principal.ANONYMOUS, null, "", () -> true);
 
@@ -36,7 +41,7 @@ public record Credentials(
 
   /** Returns whether the caller has shown a secret that a stranger cannot create. */
   public boolean hasIssuedSecret() {
-    return login.equals("api-key") || login.equals("oidc");
+    return login.equals(API_KEY) || login.equals(OIDC);
   }
 
   public Credentials with(Principal other) {

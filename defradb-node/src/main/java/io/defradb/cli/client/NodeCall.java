@@ -1,6 +1,7 @@
 package io.defradb.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.defradb.cli.command.AccessRemedies;
 import io.defradb.cli.command.Call;
 import io.defradb.cli.command.CommandException;
 import io.defradb.cli.config.CommandTokens;
@@ -31,6 +32,11 @@ import org.jspecify.annotations.Nullable;
  * transaction ID that the command's flags select.
  */
 final class NodeCall {
+  private static final AccessRemedies REMEDIES =
+      new AccessRemedies(
+          "Add the policy with this ID: defradb client acp document policy add --id ID -f FILE",
+          "Give an identity with -i FILE, which defradb identity new creates",
+          "Start the node with --document-acp-type local");
   private static final Duration CONNECT_MAX = Duration.ofSeconds(10);
   private static final Duration FOR_EVER = Duration.ZERO;
 
@@ -269,7 +275,7 @@ final class NodeCall {
     try {
       JsonNode error = parse(answer.body()).path("error");
       if (error.isTextual()) {
-        return Remedies.addTo(error.asText());
+        return REMEDIES.addTo(error.asText());
       }
     } catch (IOException e) { // not JSON: shown unchanged
       return answer.status() + ": " + answer.text();

@@ -8,12 +8,12 @@ import io.defradb.cli.rows.InputFile;
 import io.defradb.cli.rows.Row;
 import io.defradb.document.Value;
 import io.defradb.file.DiskMap;
+import io.defradb.multiformats.Sha256;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,7 +29,7 @@ import java.util.UUID;
 public final class DocumentMaker implements Closeable {
   private final Target target;
 
-  private final MessageDigest sha256;
+  private final MessageDigest sha256 = Sha256.newDigest();
   private final List<String> generated;
   private final byte[] fileDigest;
   private final List<String> identity;
@@ -50,11 +50,6 @@ public final class DocumentMaker implements Closeable {
     this.target = survey.target();
     this.survey = survey;
     this.relations = relations;
-    try {
-      this.sha256 = MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException(impossible);
-    }
     this.identity = target.identity();
     this.generated = target.generatedIdentity();
     if (!generated.isEmpty()) {

@@ -3,6 +3,7 @@ package io.defradb.cli.migrate;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.defradb.cli.command.AccessRemedies;
 import io.defradb.cli.command.CommandException;
 import io.defradb.graphql.view.ViewSources;
 import java.io.IOException;
@@ -19,16 +20,10 @@ import java.util.stream.Collectors;
  * is not fetched again, so that another run continues an interrupted one.
  */
 final class Migration {
-  /** Advice for errors of the new node, by a part of their text. */
-  private static final Map<String, String> ADVICE =
-      Map.of(
-          "policyID specified does not exist",
+  private static final AccessRemedies REMEDIES =
+      new AccessRemedies(
           "Give the policies with --policy FILE",
-          "policy creator can not be empty",
           "Give the key of an owner with --identity FILE",
-          "without acp",
-          "Start the new node with --document-acp-type local",
-          "ACP not available",
           "Start the new node with --document-acp-type local");
 
   private final NodeApi source;
@@ -136,12 +131,8 @@ final class Migration {
   }
 
   private static CommandException withAdvice(CommandException refused) {
-    String text = String.valueOf(refused.getMessage());
-    return ADVICE.entrySet().stream()
-        .filter(advice -> text.contains(advice.getKey()))
-        .findFirst()
-        .map(advice -> new CommandException(text + "\n" + advice.getValue(), refused))
-        .orElse(refused);
+    String text = REMEDIES.addTo(refused.getMessage());
+    return text.equals(refused.getMessage()) ? refused : new CommandException(text, refused);
   }
 
   /**

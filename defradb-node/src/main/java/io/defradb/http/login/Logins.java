@@ -213,7 +213,7 @@ public final class Logins implements LoginCheck {
       Instant expires = key.expires();
       return new Login(
           new Principal(key.principal()),
-          "api-key",
+          Credentials.API_KEY,
           Set.of(),
           expires == null ? null : Login.remaining("API key", expires, clock.instant()),
           id);

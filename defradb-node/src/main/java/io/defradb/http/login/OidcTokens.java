@@ -16,6 +16,7 @@ import com.nimbusds.jwt.SignedJWT;
 import com.nimbusds.jwt.proc.DefaultJWTProcessor;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.http.Credentials;
 import io.defradb.identity.BearerTokens;
 import java.text.ParseException;
 import java.time.Duration;
@@ -118,7 +119,7 @@ final class OidcTokens {
     }
     return new Login(
         Login.principal("oidc", claim(claims, settings.userClaim())),
-        "oidc",
+        Credentials.OIDC,
         roles(claim(claims, settings.rolesClaim())),
         validFor,
         null);

@@ -9,15 +9,18 @@ import java.security.NoSuchAlgorithmException;
  */
 public final class Sha256 {
   private static final ThreadLocal<MessageDigest> DIGEST =
-      ThreadLocal.withInitial(() -> {
-        try {
-          return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-          throw new AssertionError("every JDK has SHA-256", e);
-        }
-      });
+      ThreadLocal.withInitial(Sha256::newDigest);
 
   private Sha256() {}
+
+  /** Returns a digest of its own to a caller whose message comes in parts. */
+  public static MessageDigest newDigest() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new AssertionError("every JDK has SHA-256", e);
+    }
+  }
 
   public static byte[] hash(byte[] bytes) {
     MessageDigest digest = DIGEST.get();

@@ -1,9 +1,9 @@
 package io.defradb.connect.sink.write;
 
+import io.defradb.multiformats.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +34,7 @@ final class RecordDigest {
 
   static String of(SinkRecord record) {
     String time = record.timestamp() == null ? NO_TIME : String.valueOf(record.timestamp());
-    MessageDigest content = sha256();
+    MessageDigest content = Sha256.newDigest();
     add(content, record.key());
     add(content, record.value());
     return time + " " + HexFormat.of().formatHex(content.digest()).substring(0, CONTENT_CHARS);
@@ -102,13 +102,5 @@ final class RecordDigest {
       digest.update(String.valueOf(value).getBytes(StandardCharsets.UTF_8));
     }
     digest.update((byte) 0);
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e); // every Java platform supports it
-    }
   }
 }

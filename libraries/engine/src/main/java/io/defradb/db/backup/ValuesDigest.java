@@ -2,10 +2,10 @@ package io.defradb.db.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.multiformats.Bytes;
+import io.defradb.multiformats.Sha256;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.TreeSet;
 
 /**
@@ -14,16 +14,8 @@ import java.util.TreeSet;
  * documents. See docs/formats/history.md.
  */
 final class ValuesDigest {
-  private final MessageDigest hash;
+  private final MessageDigest hash = Sha256.newDigest();
   private BigInteger sum = BigInteger.ZERO;
-
-  ValuesDigest() {
-    try {
-      hash = MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new AssertionError("every JDK has SHA-256", e);
-    }
-  }
 
   void add(BackupDocument document) {
     add('"', document.collection());

@@ -8,8 +8,7 @@ import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.address.AddressProtocol;
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.multiformats.Bytes;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import io.defradb.multiformats.Sha256;
 import java.util.Optional;
 
 /**
@@ -44,7 +43,7 @@ public record PeerId(Bytes bytes) implements Comparable<PeerId> {
   /** Returns the ID of the peer whose key, of any type, is in this {@code PublicKey} message. */
   public static PeerId ofKeyMessage(Bytes message) {
     boolean isInline = message.length() <= INLINE_BYTES_MAX;
-    byte[] hash = isInline ? message.unsafeArray() : sha256(message.unsafeArray());
+    byte[] hash = isInline ? message.unsafeArray() : Sha256.hash(message.unsafeArray());
     byte[] bytes = new byte[2 + hash.length];
     bytes[0] = isInline ? IDENTITY : SHA2_256;
     bytes[1] = (byte) hash.length;
@@ -95,13 +94,5 @@ public record PeerId(Bytes bytes) implements Comparable<PeerId> {
   @Override
   public String toString() {
     return new Multiaddr.Part(AddressProtocol.P2P, bytes).valueText();
-  }
-
-  private static byte[] sha256(byte[] message) {
-    try {
-      return MessageDigest.getInstance("SHA-256").digest(message);
-    } catch (NoSuchAlgorithmException e) {
-      throw new AssertionError("every JDK has SHA-256", e);
-    }
   }
 }

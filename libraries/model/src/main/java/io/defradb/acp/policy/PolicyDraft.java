@@ -1,9 +1,9 @@
 package io.defradb.acp.policy;
 
 import io.defradb.multiformats.Bytes;
+import io.defradb.multiformats.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -23,7 +23,7 @@ public record PolicyDraft(String name, String actor, SortedMap<String, Resource>
    * number} of the policy in its store.
    */
   String id(long number) {
-    MessageDigest digest = sha256();
+    MessageDigest digest = Sha256.newDigest();
     update(digest, name);
     resources.forEach((resourceName, resource) -> {
       update(digest, resourceName);
@@ -43,13 +43,5 @@ public record PolicyDraft(String name, String actor, SortedMap<String, Resource>
 
   private static void update(MessageDigest digest, String text) {
     digest.update(text.getBytes(StandardCharsets.UTF_8));
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
-    }
   }
 }

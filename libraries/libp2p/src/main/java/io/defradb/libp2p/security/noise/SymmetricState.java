@@ -2,8 +2,8 @@ package io.defradb.libp2p.security.noise;
 
 import io.defradb.crypto.ChaChaPoly;
 import io.defradb.crypto.Hkdf;
+import io.defradb.multiformats.Sha256;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +31,7 @@ final class SymmetricState {
   }
 
   void mixHash(byte[] data) {
-    MessageDigest digest = sha256();
+    MessageDigest digest = Sha256.newDigest();
     digest.update(hash);
     hash = digest.digest(data);
   }
@@ -78,13 +78,5 @@ final class SymmetricState {
     return new byte[][] {
       Arrays.copyOf(keys, HASH_BYTES), Arrays.copyOfRange(keys, HASH_BYTES, keys.length)
     };
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (GeneralSecurityException e) {
-      throw new AssertionError("every JDK has SHA-256", e);
-    }
   }
 }
