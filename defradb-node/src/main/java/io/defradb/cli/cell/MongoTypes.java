@@ -85,12 +85,13 @@ public final class MongoTypes {
   }
 
   private static @Nullable Object typeOf(@Nullable Object value, Set<String> usual) {
-    String name = ExtendedJson.wrapperOf(value);
-    if (value instanceof String) {
-      name = STRING;
-    } else if (value instanceof NumberLiteral number) {
-      name = INTEGER.matcher(number.text()).matches() ? "$numberInt" : "$numberDouble";
-    }
+    String name =
+        switch (value) {
+          case String _ -> STRING;
+          case NumberLiteral number ->
+              INTEGER.matcher(number.text()).matches() ? "$numberInt" : "$numberDouble";
+          case null, default -> ExtendedJson.wrapperOf(value);
+        };
     if (!name.isEmpty()) {
       return usual.contains(name) ? null : name;
     }

@@ -145,12 +145,12 @@ final class WriteAttempt {
         packet.isRetained()
             ? Occasion.RETAINED
             : delivery == Deliveries.Verdict.NEW ? Occasion.NEW : Occasion.DOUBTFUL;
-    Result result = store(message, readings, any -> true, occasion, misfits);
+    Result result = store(message, readings, _ -> true, occasion, misfits);
     result.reasons.forEach((collection, reason) ->
         kept(Kind.REJECTED).add(message, packet.size(), collection, reason));
     if (occasion == Occasion.NEW) {
       watch.note(message, readings);
-      keepIfIncomplete(message, packet.size(), readings, any -> true, result);
+      keepIfIncomplete(message, packet.size(), readings, _ -> true, result);
     }
     return result.count;
   }
@@ -176,7 +176,7 @@ final class WriteAttempt {
     for (Reading reading : readings) {
       if (!reading.missing().isEmpty()) {
         Set<String> fields =
-            lacking.computeIfAbsent(reading.rule().collection(), any -> new TreeSet<>());
+            lacking.computeIfAbsent(reading.rule().collection(), _ -> new TreeSet<>());
         fields.addAll(reading.missing());
         if (reading instanceof Reading.Empty) {
           fields.add(WITHOUT_DOCUMENT);
@@ -199,7 +199,7 @@ final class WriteAttempt {
       return complete(old, message, readings, isOwn, misfits);
     }
     // The other collections have their documents already, or have kept the message themselves.
-    Predicate<Reading> isChosen = readings.stream().anyMatch(isOwn) ? isOwn : any -> true;
+    Predicate<Reading> isChosen = readings.stream().anyMatch(isOwn) ? isOwn : _ -> true;
     Result result = store(message, readings, isChosen, Occasion.RETRY, misfits);
     String reason =
         readings.isEmpty()
@@ -385,6 +385,6 @@ final class WriteAttempt {
   }
 
   private KeptMessages kept(Kind kind) {
-    return kept.computeIfAbsent(kind, any -> new KeptMessages(ingest.transaction(), kind));
+    return kept.computeIfAbsent(kind, _ -> new KeptMessages(ingest.transaction(), kind));
   }
 }

@@ -196,8 +196,7 @@ public final class HistoryRestore {
       EncryptionBlock key = EncryptionBlock.decode(raw);
       fieldKeys
           .computeIfAbsent(
-              key.docId(),
-              any -> new FieldKeyList(last.delta().schemaVersionId(), new ArrayList<>()))
+              key.docId(), _ -> new FieldKeyList(last.delta().schemaVersionId(), new ArrayList<>()))
           .keys
           .add(key);
       return;

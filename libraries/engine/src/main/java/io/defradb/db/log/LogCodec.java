@@ -122,7 +122,7 @@ public final class LogCodec {
   }
 
   static List<Conflict> readConflicts(ByteSource in) {
-    return in.list(any -> new Conflict(in.text(), in.octet() == 1, in.cid(), in.prefixed()));
+    return in.list(_ -> new Conflict(in.text(), in.octet() == 1, in.cid(), in.prefixed()));
   }
 
   static void writeOrigin(ByteSink out, Origin origin, Consumer<String> text) {

@@ -86,10 +86,10 @@ public final class StoreSlices implements Slices {
 
   private Optional<LogOrder> valueOrder(CollectionVersion collection, String field) {
     return valueOrders
-        .computeIfAbsent(collection, any -> new HashMap<>())
+        .computeIfAbsent(collection, _ -> new HashMap<>())
         .computeIfAbsent(
             field,
-            any ->
+            _ ->
                 Optional.of(collection.indexOf(field))
                     .filter(it ->
                         Slice.Partition.canUse(collection, it) && !isMigrated.test(collection))
@@ -227,7 +227,7 @@ public final class StoreSlices implements Slices {
     Optional<List<SortedEntries>> open =
         documentOrders.computeIfAbsent(
             order.id(),
-            any ->
+            _ ->
                 Optional.ofNullable(orders.openNow(overlay, transaction.catalog(), order, newest)));
     return open.map(lists ->
         values.stream()

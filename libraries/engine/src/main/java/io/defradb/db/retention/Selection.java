@@ -173,8 +173,7 @@ final class Selection {
       return;
     }
     Tip tip =
-        tips.computeIfAbsent(docId, any -> transaction.commits().tip(collection, docId))
-            .orElse(null);
+        tips.computeIfAbsent(docId, _ -> transaction.commits().tip(collection, docId)).orElse(null);
     hasLongHistory |= tip != null && tip.height() > KEPT_COMMITS;
     if (tip == null) {
       if (!record.hasBlocks()) {
@@ -254,8 +253,7 @@ final class Selection {
                 .number(MarkerIndex.PROMISE)) {
       return;
     }
-    Candidate candidate =
-        candidates.computeIfAbsent(docId, any -> new Candidate(docId, tip, isCut));
+    Candidate candidate = candidates.computeIfAbsent(docId, _ -> new Candidate(docId, tip, isCut));
     candidate.seqs.add(entry.seq());
     candidate.epochSecond = entry.time().getEpochSecond();
     candidate.isUnsigned =

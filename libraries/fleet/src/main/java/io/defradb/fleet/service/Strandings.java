@@ -128,7 +128,7 @@ record Strandings(FleetMember member, FleetState state, Duration reportWait) {
 
   private Optional<String> sent(Description description, Member device, String collection) {
     Access access = description.access(device.role(), device.name(), device.labels(), collection);
-    return access.up().filter(any -> access.mayWrite() && hasJoinedHub(description, device));
+    return access.up().filter(_ -> access.mayWrite() && hasJoinedHub(description, device));
   }
 
   private boolean hasJoinedHub(Description description, Member device) {
@@ -173,7 +173,7 @@ record Strandings(FleetMember member, FleetState state, Duration reportWait) {
     }
     String cause =
         member.membership.presences(state, affected.peer()).stream()
-            .filter(any -> !isHere)
+            .filter(_ -> !isHere)
             .findFirst()
             .map(it ->
                 " is connected to " + it.hub() + ", and only that hub can ask for a new report")

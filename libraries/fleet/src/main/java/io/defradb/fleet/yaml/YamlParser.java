@@ -85,15 +85,19 @@ final class YamlParser {
       throw YamlValue.error(
           line, "the file is too large or too deep when its aliases are expanded");
     }
-    if (node instanceof MappingNode mapping) {
-      return new YamlValue(key, line, null, true, null, entries(mapping, depth + 1));
-    }
-    if (node instanceof SequenceNode sequence) {
-      List<YamlValue> items =
-          sequence.getValue().stream().map(it -> value(key, line(it), it, depth + 1)).toList();
-      return new YamlValue(key, line, null, true, items, null);
-    }
-    var scalar = (ScalarNode) node;
+    return switch (node) {
+      case MappingNode mapping ->
+          new YamlValue(key, line, null, true, null, entries(mapping, depth + 1));
+      case SequenceNode sequence -> {
+        List<YamlValue> items =
+            sequence.getValue().stream().map(it -> value(key, line(it), it, depth + 1)).toList();
+        yield new YamlValue(key, line, null, true, items, null);
+      }
+      default -> scalar(key, line, (ScalarNode) node);
+    };
+  }
+
+  private static YamlValue scalar(String key, int line, ScalarNode scalar) {
     if (!scalar.getTag().startsWith(Tag.PREFIX)) {
       throw YamlValue.error(line, "put quotes around a value that begins with !");
     }

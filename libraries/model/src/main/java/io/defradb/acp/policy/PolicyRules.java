@@ -133,12 +133,12 @@ final class PolicyRules {
   }
 
   private void namesKnown(String name, Resource resource, String where, Expression leaf) {
-    String named =
-        switch (leaf) {
-          case Expression.Named one -> one.name();
-          case Expression.Arrow arrow -> arrow.relation();
-          case Expression.This _, Expression.Chain _ -> "";
-        };
+    String named = "";
+    if (leaf instanceof Expression.Named one) {
+      named = one.name();
+    } else if (leaf instanceof Expression.Arrow arrow) {
+      named = arrow.relation();
+    }
     if (!named.isEmpty() && !isDefined(resource, named)) {
       throw fault(
           where

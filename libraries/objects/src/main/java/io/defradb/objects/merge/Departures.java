@@ -47,7 +47,7 @@ final class Departures {
     bySeen.putIfAbsent(departure.seen, departure);
     ElementMatch.id(departure.seen)
         .ifPresent(id ->
-            byId.computeIfAbsent(id, any -> new LinkedHashMap<>())
+            byId.computeIfAbsent(id, _ -> new LinkedHashMap<>())
                 .putIfAbsent(departure.seen, departure));
   }
 

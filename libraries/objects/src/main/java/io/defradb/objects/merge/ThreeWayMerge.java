@@ -78,7 +78,7 @@ public final class ThreeWayMerge {
     SortedMap<String, Value> result = new TreeMap<>(Utf8Order.INSTANCE);
     result.putAll(loser);
     result.putAll(winner);
-    result.replaceAll((name, any) ->
+    result.replaceAll((name, _) ->
         of(
             ancestor.getOrDefault(name, Value.NULL),
             winner.getOrDefault(name, Value.NULL),
@@ -113,7 +113,7 @@ public final class ThreeWayMerge {
     if (repeatsContested) {
       for (int place : replacedByBoth(ancestor, winner.size(), won, lost)) {
         lostAdditions.computeIfPresent(
-            place, (any, added) -> Stream.concat(added.stream(), added.stream()).toList());
+            place, (_, added) -> Stream.concat(added.stream(), added.stream()).toList());
       }
     }
     Deque<Integer> order = new ArrayDeque<>(order(won, lost));
@@ -155,8 +155,7 @@ public final class ThreeWayMerge {
     IntStream.range(0, kept.size())
         .filter(j -> won.origin(j) == ElementMatch.NONE)
         .filter(j -> !repeatsContested || ElementMatch.id(kept.get(j)).isPresent())
-        .forEach(
-            j -> twins.computeIfAbsent(identity(kept.get(j)), any -> new ArrayDeque<>()).add(j));
+        .forEach(j -> twins.computeIfAbsent(identity(kept.get(j)), _ -> new ArrayDeque<>()).add(j));
     Map<Integer, List<Value>> additions = new HashMap<>();
     int previous = ElementMatch.NONE;
     for (int j = 0; j < loser.size(); j++) {
@@ -167,7 +166,7 @@ public final class ThreeWayMerge {
       }
       Integer twin = twins.getOrDefault(identity(loser.get(j)), new ArrayDeque<>()).poll();
       if (twin == null) {
-        additions.computeIfAbsent(previous, any -> new ArrayList<>()).add(loser.get(j));
+        additions.computeIfAbsent(previous, _ -> new ArrayList<>()).add(loser.get(j));
       } else {
         kept.set(twin, of(Value.NULL, kept.get(twin), loser.get(j)));
       }

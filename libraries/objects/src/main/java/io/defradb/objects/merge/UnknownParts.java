@@ -84,7 +84,7 @@ public final class UnknownParts {
 
   /** Follows the change of another field, to which the objects displaced so far may move. */
   private UnknownParts applyTo(OtherField field) {
-    var other = new UnknownParts(any -> true, renamedFrom, typeProperties);
+    var other = new UnknownParts(_ -> true, renamedFrom, typeProperties);
     other.elsewhere.putAll(displaced);
     other.departedElsewhere.addAll(departed);
     other.apply(field.stored, field.seen, field.changed);

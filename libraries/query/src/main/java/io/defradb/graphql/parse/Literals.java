@@ -42,21 +42,22 @@ final class Literals {
     if (literal instanceof Literal.Null) {
       return InputValue.ScalarValue.NULL;
     }
-    if (type instanceof TypeRef.NonNull nonNull) {
-      return coerce(nonNull.inner(), literal, converter);
-    }
-    if (type instanceof TypeRef.ListOf list) {
-      return new InputValue.ListValue(elements(list.element(), literal, converter));
-    }
-    TypeDef named = types.base(type);
-    if (named instanceof TypeDef.InputType input && literal instanceof Literal.ObjectValue object) {
-      return members(input, object);
-    }
-    return new InputValue.ScalarValue(
-        named instanceof TypeDef.EnumType && literal instanceof Literal.EnumValue word
-            ? new Value.Text(word.name())
-            : Scalars.ofLiteral(
-                type.baseName(), literal, name -> variable(name).value(), converter));
+    return switch (type) {
+      case TypeRef.NonNull(TypeRef inner) -> coerce(inner, literal, converter);
+      case TypeRef.ListOf(TypeRef element) ->
+          new InputValue.ListValue(elements(element, literal, converter));
+      case TypeRef.Named(String scalar) ->
+          switch (literal) {
+            case Literal.ObjectValue object
+                when types.base(type) instanceof TypeDef.InputType input ->
+                members(input, object);
+            case Literal.EnumValue(String word) when types.base(type) instanceof TypeDef.EnumType ->
+                new InputValue.ScalarValue(new Value.Text(word));
+            default ->
+                new InputValue.ScalarValue(
+                    Scalars.ofLiteral(scalar, literal, name -> variable(name).value(), converter));
+          };
+    };
   }
 
   /** Converts the numbers of a search vector to the precision of its field. */

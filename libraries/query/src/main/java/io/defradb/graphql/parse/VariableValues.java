@@ -112,24 +112,23 @@ public final class VariableValues {
       }
       return InputValue.ScalarValue.NULL;
     }
-    if (type instanceof TypeRef.NonNull nonNull) {
-      return coerce(nonNull.inner(), input, converter, faults);
-    }
-    if (type instanceof TypeRef.ListOf list) {
-      return new InputValue.ListValue(elements(list.element(), input, converter, faults));
-    }
-    TypeDef named = types.base(type);
-    if (named instanceof TypeDef.InputType object) {
-      return members(object, input, faults);
-    }
-    if (!(named instanceof TypeDef.EnumType choice)) {
-      return scalar(type, input, converter, faults);
-    }
-    if (input instanceof String name && choice.values().containsKey(name)) {
-      return new InputValue.ScalarValue(new Value.Text(name));
-    }
-    faults.add(Scalars.error(type, InputText.excerpt(input), null));
-    return InputValue.ScalarValue.NULL;
+    return switch (type) {
+      case TypeRef.NonNull(TypeRef inner) -> coerce(inner, input, converter, faults);
+      case TypeRef.ListOf(TypeRef element) ->
+          new InputValue.ListValue(elements(element, input, converter, faults));
+      case TypeRef.Named _ ->
+          switch (types.base(type)) {
+            case TypeDef.InputType object -> members(object, input, faults);
+            case TypeDef.EnumType choice
+                when input instanceof String name && choice.values().containsKey(name) ->
+                new InputValue.ScalarValue(new Value.Text(name));
+            case TypeDef.EnumType _ -> {
+              faults.add(Scalars.error(type, InputText.excerpt(input), null));
+              yield InputValue.ScalarValue.NULL;
+            }
+            case null, default -> scalar(type, input, converter, faults);
+          };
+    };
   }
 
   private static InputValue scalar(

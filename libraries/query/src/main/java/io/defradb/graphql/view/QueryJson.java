@@ -117,12 +117,10 @@ final class QueryJson {
       return JSON.nullNode();
     }
     ArrayNode conditions = JSON.arrayNode();
-    if (order instanceof Literal.EnumValue direction) {
-      conditions.add(condition(JSON.nullNode(), direction));
-    } else {
-      List<Literal> items =
-          order instanceof Literal.ListValue list ? list.values() : List.of(order);
-      items.forEach(item -> addCondition(item, conditions));
+    switch (order) {
+      case Literal.EnumValue direction -> conditions.add(condition(JSON.nullNode(), direction));
+      case Literal.ListValue(var items) -> items.forEach(item -> addCondition(item, conditions));
+      default -> addCondition(order, conditions);
     }
     return JSON.objectNode().set("Conditions", conditions);
   }

@@ -100,7 +100,7 @@ public final class ChangeReader implements AutoCloseable {
       long deadlineNanos,
       CompletableFuture<PullPage> response) {
     LogWaits.Version version = waits.version();
-    var unused =
+    var _ =
         CompletableFuture.completedFuture(skippedSeq)
             .thenApplyAsync(
                 poll::read,

@@ -253,7 +253,7 @@ final class DagFetch {
     return session.suppliers().stream()
         .filter(peer -> !peer.equals(from))
         .findFirst()
-        .or(() -> Optional.of(from).filter(any -> arrivals() > 0));
+        .or(() -> Optional.of(from).filter(_ -> arrivals() > 0));
   }
 
   private CompletionStage<Boolean> takeSubDag(List<Bytes> blocks) {
