@@ -5,7 +5,6 @@ import io.defradb.dag.Block;
 import io.defradb.dag.BlockCodec;
 import io.defradb.dag.DagLink;
 import io.defradb.dag.SignatureBlock;
-import io.defradb.db.CommitAccess;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.multiformats.Cid;
@@ -82,7 +81,7 @@ public final class BlockEncoder {
   /** Returns false for the rare strings and links that this form would change. */
   private boolean isExact(Block commit) {
     Delta delta = commit.delta();
-    DocId docId = CommitAccess.docId(delta);
+    DocId docId = docId(delta);
     boolean isExact =
         (docId == null || docId.equals(document) || Uuids.of(docId) != null)
             && symbols.isExact(delta.schemaVersionId())
@@ -129,6 +128,14 @@ public final class BlockEncoder {
     return true;
   }
 
+  private static @Nullable DocId docId(Delta delta) {
+    return switch (delta) {
+      case Delta.Field field -> field.docId();
+      case Delta.Composite composite -> composite.docId();
+      case Delta.Collection _ -> null;
+    };
+  }
+
   private void commit(Block commit) {
     switch (commit.delta()) {
       case Delta.Lww register -> {
@@ -169,7 +176,7 @@ public final class BlockEncoder {
   }
 
   private void header(BlockKind kind, Block commit) {
-    DocId docId = CommitAccess.docId(commit.delta());
+    DocId docId = docId(commit.delta());
     boolean isNew = docId != null && !docId.equals(document);
     out.octet(
         kind.ordinal()
