@@ -17,7 +17,9 @@ import io.defradb.cli.start.ConfigCommand;
 import io.defradb.cli.start.RenewFeedCommand;
 import io.defradb.cli.start.ServerDumpCommand;
 import io.defradb.cli.start.StartCommand;
+import java.math.BigDecimal;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The entry point of the {@code defradb} command-line program: builds the command tree, runs the
@@ -27,6 +29,7 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] arguments) {
+    preloadDecimals();
     int code;
     try {
       String[] given = ProcessText.arguments(arguments);
@@ -39,6 +42,17 @@ public final class Main {
     if (code != 0 || hasOtherUserThreads()) {
       System.exit(code);
     }
+  }
+
+  /**
+   * Initializes {@link BigDecimal}, which the JSON parser needs, on another core. Its table of
+   * powers would take a sixth of a client command.
+   */
+  private static void preloadDecimals() {
+    Thread.ofPlatform()
+        .daemon()
+        .name("decimals")
+        .start(() -> Objects.requireNonNull(BigDecimal.ONE));
   }
 
   /** Returns whether other threads would keep the JVM running after {@code main} returns. */
