@@ -44,6 +44,8 @@ public record Operation(
   public static final String TEXT = "text/plain";
   public static final String EVENT_STREAM = "text/event-stream";
 
+  private static final String STRING_SCHEMA = "{\"type\":\"string\"}";
+
   /**
    * The type in which the server requests the results of a WebSocket's GraphQL operations from the
    * endpoint: one JSON object per line. A line that begins with {@code errors} has no other field,
@@ -142,24 +144,35 @@ public record Operation(
         TransactionSource.HEADER);
   }
 
-  /**
-   * Adds a path parameter.
-   *
-   * @param schema JSON Schema text, {@code {"type":"string"}} for most
-   */
+  /** Adds a path parameter that is a string. */
+  public Operation pathParameter(String name, String description) {
+    return pathParameter(name, description, STRING_SCHEMA);
+  }
+
   public Operation pathParameter(String name, String description, String schema) {
     return with(new Parameter(Parameter.In.PATH, name, description, schema, false));
   }
 
-  /** Adds a query parameter. {@link RequestCheck} rejects undeclared ones, and empty values. */
+  /** Adds a string parameter. {@link RequestCheck} rejects undeclared ones, and empty values. */
+  public Operation query(String name, String description) {
+    return query(name, description, STRING_SCHEMA);
+  }
+
   public Operation query(String name, String description, String schema) {
     return with(new Parameter(Parameter.In.QUERY, name, description, schema, false));
   }
 
+  public Operation queryFlag(String name, String description) {
+    return query(name, description, "{\"type\":\"boolean\"}");
+  }
+
+  public Operation queryInteger(String name, String description) {
+    return query(name, description, "{\"type\":\"integer\"}");
+  }
+
   /** Adds a string parameter that neither selects nor protects, such as the cursor of a page. */
   public Operation queryOrEmpty(String name, String description) {
-    return with(
-        new Parameter(Parameter.In.QUERY, name, description, "{\"type\":\"string\"}", true));
+    return with(new Parameter(Parameter.In.QUERY, name, description, STRING_SCHEMA, true));
   }
 
   /** Returns the names of the query parameters. */
@@ -189,8 +202,8 @@ public record Operation(
     return withBody(new Body(JSON, shape::schema, false));
   }
 
-  public Operation textBody(String schema) {
-    return withBody(new Body(TEXT, () -> schema, true));
+  public Operation textBody() {
+    return withBody(new Body(TEXT, () -> STRING_SCHEMA, true));
   }
 
   public Operation answers(String schema) {
@@ -217,17 +230,19 @@ public record Operation(
   }
 
   private Operation withAnswer(String contentType, Supplier<String> schema) {
-    return with(parameters, body, contentType, schema, errorForm, transactionSource);
+    return with(permission, parameters, body, contentType, schema, errorForm, transactionSource);
   }
 
   /** Makes errors carry their code and a matching status. */
   public Operation codedErrors() {
-    return with(parameters, body, answerType, answerSchema, ErrorForm.CODED, transactionSource);
+    return with(
+        permission, parameters, body, answerType, answerSchema, ErrorForm.CODED, transactionSource);
   }
 
   /** Takes the transaction from the path parameter {@code id}. */
   public Operation transactionInPath() {
-    return with(parameters, body, answerType, answerSchema, errorForm, TransactionSource.PATH);
+    return with(
+        permission, parameters, body, answerType, answerSchema, errorForm, TransactionSource.PATH);
   }
 
   /** Requires a permission. */
@@ -243,28 +258,12 @@ public record Operation(
   private Operation with(Parameter parameter) {
     var more = new ArrayList<>(parameters);
     more.add(parameter);
-    return with(more, body, answerType, answerSchema, errorForm, transactionSource);
+    return with(permission, more, body, answerType, answerSchema, errorForm, transactionSource);
   }
 
   private Operation withBody(Body newBody) {
-    return with(parameters, newBody, answerType, answerSchema, errorForm, transactionSource);
-  }
-
-  private Operation with(
-      List<Parameter> newParameters,
-      @Nullable Body newBody,
-      String newAnswerType,
-      @Nullable Supplier<String> newAnswerSchema,
-      ErrorForm newErrorForm,
-      TransactionSource newSource) {
     return with(
-        permission,
-        newParameters,
-        newBody,
-        newAnswerType,
-        newAnswerSchema,
-        newErrorForm,
-        newSource);
+        permission, parameters, newBody, answerType, answerSchema, errorForm, transactionSource);
   }
 
   private Operation with(

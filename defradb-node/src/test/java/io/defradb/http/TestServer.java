@@ -142,7 +142,7 @@ final class TestServer implements AutoCloseable {
   }
 
   static Operation post(String path) {
-    return Operation.open(Method.POST, path, "post" + path, "test", "").textBody("{}");
+    return Operation.open(Method.POST, path, "post" + path, "test", "").textBody();
   }
 
   InetSocketAddress address() {

@@ -180,6 +180,9 @@ class ApiDescriptionTest {
             "/ccip",
             "{\"sender\":\"x\",\"data\":\"0x7b227175657279223a227b417574686f727b6e616d657d7d227d\"}"));
     exchange.add(Exchange.of("GET", "/changes/info", ""));
+    exchange.add(new Exchange("GET", "/changes?include=before,after,delta", "/changes", ""));
+    exchange.add(
+        new Exchange("GET", "/changes/documents/" + bob, "/changes/documents/{docID}", ""));
     for (Exchange one : exchange) {
       check(one);
     }

@@ -50,10 +50,6 @@ public record JsonMembers(JsonNode object) {
     return get(name).asInt();
   }
 
-  public long longInteger(String name) {
-    return get(name).asLong();
-  }
-
   public List<String> texts(String name) {
     var texts = new ArrayList<String>();
     get(name).forEach(text -> texts.add(text.asText("")));

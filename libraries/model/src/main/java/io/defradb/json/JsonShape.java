@@ -16,20 +16,13 @@ import org.jspecify.annotations.Nullable;
  * MemberCheck} rejects unknown members. Immutable.
  */
 public final class JsonShape {
-  /** A value with a long and a short form, such as a filter as JSON or as GraphQL text. */
-  public static final JsonType OBJECT_OR_TEXT =
-      new JsonType.Described("{\"oneOf\":[{\"type\":\"object\"},{\"type\":\"string\"}]}");
 
   private final String name;
   private final Map<String, JsonType> members;
 
-  private final List<String> required;
-
   private final List<String> selectors;
 
-  private JsonShape(
-      String name, Map<String, JsonType> members, List<String> required, List<String> selectors) {
-    this.required = required;
+  private JsonShape(String name, Map<String, JsonType> members, List<String> selectors) {
     this.selectors = selectors;
     this.name = name;
     this.members = members;
@@ -41,7 +34,7 @@ public final class JsonShape {
    * @param name the name of the objects in error messages
    */
   public static JsonShape of(String name) {
-    return new JsonShape(name, Map.of(), List.of(), List.of());
+    return new JsonShape(name, Map.of(), List.of());
   }
 
   public String name() {
@@ -57,7 +50,7 @@ public final class JsonShape {
   public JsonShape with(String member, JsonType type) {
     var more = new LinkedHashMap<>(members);
     more.put(member, type);
-    return new JsonShape(name, more, required, selectors);
+    return new JsonShape(name, more, selectors);
   }
 
   public JsonShape text(String member) {
@@ -95,17 +88,12 @@ public final class JsonShape {
     return with(member, new MapOf(new ObjectOf(each, false)));
   }
 
-  /** Names the members that the {@link #schema} requires. The reader of the input checks them. */
-  public JsonShape requiring(String... names) {
-    return new JsonShape(name, members, List.of(names), selectors);
-  }
-
   /**
    * Names the members that select, narrow or protect. They may be omitted, but must not be null or
    * empty, or have such elements.
    */
   public JsonShape selecting(String... names) {
-    return new JsonShape(name, members, required, List.of(names));
+    return new JsonShape(name, members, List.of(names));
   }
 
   boolean isSelecting(String member) {
@@ -119,17 +107,14 @@ public final class JsonShape {
 
   /** Returns the JSON Schema text of the objects. */
   public String schema() {
-    var properties = new StringJoiner(",", "\"properties\":{", "}}");
+    var properties = new StringJoiner(",", "{\"type\":\"object\",\"properties\":{", "}}");
     members.forEach((member, type) -> properties.add('"' + member + "\":" + schema(type)));
-    return "{\"type\":\"object\","
-        + (required.isEmpty() ? "" : "\"required\":[\"" + String.join("\",\"", required) + "\"],")
-        + properties;
+    return properties.toString();
   }
 
   private static String schema(JsonType type) {
     return switch (type) {
       case ObjectOf object -> object.shape().schema();
-      case JsonType.Described(String schema) -> schema;
       case ListOf(JsonType parts) -> "{\"type\":\"array\",\"items\":" + schema(parts) + "}";
       case MapOf(JsonType parts) ->
           "{\"type\":\"object\",\"additionalProperties\":" + schema(parts) + "}";

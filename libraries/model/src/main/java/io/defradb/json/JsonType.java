@@ -83,14 +83,6 @@ public sealed interface JsonType {
     }
   }
 
-  /** A value that a reader of its own checks, with the JSON Schema text that describes it. */
-  record Described(String schema) implements JsonType {
-    @Override
-    public JsonType parts() {
-      return Simple.ANY;
-    }
-  }
-
   record ListOf(JsonType parts) implements JsonType {
     @Override
     public boolean fits(JsonNode value) {

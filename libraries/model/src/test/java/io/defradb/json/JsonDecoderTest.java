@@ -38,7 +38,7 @@ class JsonDecoderTest {
                     + "'links':{'b':{'name':'z'}}}"),
             TYPE);
 
-    assertThat(type.longInteger("Seq")).isEqualTo(Long.MIN_VALUE);
+    assertThat(type.get("Seq").asLong()).isEqualTo(Long.MIN_VALUE);
     assertThat(type.texts("Tags")).containsExactly("a", "");
     assertThat(type.list("Fields", field -> field.text("Name"))).containsExactly("y", "");
     assertThat(type.list("Fields", field -> field.integer("Size"))).containsExactly(3, 0);

@@ -24,8 +24,8 @@ record AddPolicyEndpoint() implements Endpoint {
             "add dac policy",
             AcpEndpoints.TAG,
             "Add a policy")
-        .query("id", "The policy's ID on another node", "{\"type\":\"string\"}")
-        .textBody("{\"type\":\"string\"}")
+        .query("id", "The policy's ID on another node")
+        .textBody()
         .answers("{\"type\":\"object\",\"properties\":{\"PolicyID\":{\"type\":\"string\"}}}");
   }
 

@@ -19,7 +19,6 @@ import java.util.Objects;
  */
 record UnknownRightsEndpoint() implements Endpoint {
   private static final int DOCUMENTS_MAX = 1_000;
-  private static final String TEXT = "{\"type\":\"string\"}";
 
   private enum State {
     CLOSED,
@@ -44,7 +43,7 @@ record UnknownRightsEndpoint() implements Endpoint {
             "list unknown rights",
             AcpEndpoints.TAG,
             "List the documents whose rights have not arrived")
-        .query("collection", "The name of a collection", TEXT)
+        .query("collection", "The name of a collection")
         .queryOrEmpty("after", "The DocID after which the list continues")
         .answersListOf(Listed.class);
   }

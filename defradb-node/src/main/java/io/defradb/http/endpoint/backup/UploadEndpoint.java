@@ -27,9 +27,9 @@ record UploadEndpoint(Transfers transfers) implements Endpoint {
             "backup_upload",
             "backup",
             "Send a part of a file to import")
-        .query("id", "A name that the client has chosen for the upload", "{\"type\":\"string\"}")
-        .query("offset", "The number of bytes that were sent before", "{\"type\":\"integer\"}")
-        .textBody("{\"type\":\"string\",\"format\":\"byte\"}");
+        .query("id", "A name that the client has chosen for the upload")
+        .queryInteger("offset", "The number of bytes that were sent before")
+        .textBody();
   }
 
   @Override

@@ -22,8 +22,6 @@ import io.defradb.multiformats.Cid;
  * does not match.
  */
 record VerifySignatureEndpoint() implements Endpoint {
-  private static final String TEXT = "{\"type\":\"string\"}";
-
   @Override
   public Operation operation() {
     return Operation.open(
@@ -32,9 +30,9 @@ record VerifySignatureEndpoint() implements Endpoint {
             "verify_block",
             "schema",
             "Verify a block's signature")
-        .query("cid", "The block's CID", TEXT)
-        .query("public-key", "The public key in hex", TEXT)
-        .query("type", "Key type: secp256k1 (default) or ed25519", TEXT)
+        .query("cid", "The block's CID")
+        .query("public-key", "The public key in hex")
+        .query("type", "Key type: secp256k1 (default) or ed25519")
         .answers("{\"nullable\":true}");
   }
 

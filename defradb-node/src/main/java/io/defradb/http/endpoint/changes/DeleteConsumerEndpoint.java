@@ -12,13 +12,7 @@ import io.defradb.http.Response;
  * The HTTP endpoint {@code DELETE /api/v0/changes/consumers/{name}}, which unregisters a change
  * feed consumer, so that the node stops retaining before and after images of documents for it.
  */
-final class DeleteConsumerEndpoint implements Endpoint {
-  private final Feed feed;
-
-  DeleteConsumerEndpoint(Feed feed) {
-    this.feed = feed;
-  }
-
+record DeleteConsumerEndpoint(Feed feed) implements Endpoint {
   @Override
   public Operation operation() {
     return Operation.guarded(
@@ -28,7 +22,7 @@ final class DeleteConsumerEndpoint implements Endpoint {
             "changes_consumer_delete",
             "changes",
             "Release the entries that a consumer retains")
-        .pathParameter("name", "the consumer's name", "{\"type\":\"string\"}")
+        .pathParameter("name", "the consumer's name")
         .codedErrors();
   }
 

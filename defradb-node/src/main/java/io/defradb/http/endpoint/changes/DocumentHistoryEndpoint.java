@@ -16,7 +16,6 @@ import java.util.List;
  * entries of one document in pages, the newest first.
  */
 record DocumentHistoryEndpoint(Feed feed) implements Endpoint {
-  private static final String STRING = "{\"type\":\"string\"}";
   private static final int LIMIT = 100;
   private static final int LIMIT_MAX = 1000;
   private static final int COMMITS_MAX = 10_000;
@@ -29,8 +28,8 @@ record DocumentHistoryEndpoint(Feed feed) implements Endpoint {
             "changes_document",
             "changes",
             "Read the entries of one document, the newest first")
-        .pathParameter("docID", "DocID", STRING)
-        .query("limit", "maximum number of entries, 1 to 1000", "{\"type\":\"integer\"}")
+        .pathParameter("docID", "DocID")
+        .queryInteger("limit", "maximum number of entries, 1 to 1000")
         .queryOrEmpty("from", "the next commits of the previous page, separated by commas")
         .answers(FeedBodies.History.class)
         .codedErrors();

@@ -26,7 +26,6 @@ record EvictedDocumentsEndpoint(Database database) implements Endpoint {
   private static final int PAGE = 10_000;
   private static final List<Custody> CUSTODIES = List.of(Custody.values());
   private static final DocId BEFORE_ALL = new DocId("");
-  private static final String STRING = "{\"type\":\"string\"}";
 
   private record Page(@JsonProperty("docIDs") List<DocId> docIds, String next) {}
 
@@ -52,7 +51,7 @@ record EvictedDocumentsEndpoint(Database database) implements Endpoint {
             "changes_evicted",
             "changes",
             "List the evicted documents that have a marker")
-        .query("collection", "the name of a collection; required", STRING)
+        .query("collection", "the name of a collection; required")
         .queryOrEmpty("from", "the field next of the previous page")
         .answers(Page.class)
         .codedErrors();

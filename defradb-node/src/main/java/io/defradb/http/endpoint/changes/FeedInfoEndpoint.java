@@ -24,12 +24,8 @@ import org.jspecify.annotations.Nullable;
  * The HTTP endpoint {@code GET /api/v0/changes/info}, which returns the ID of the node's change
  * feed and its oldest and newest sequence numbers.
  */
-final class FeedInfoEndpoint implements Endpoint {
-
-  private static final String STRING = "{\"type\":\"string\"}";
+record FeedInfoEndpoint(Feed feed) implements Endpoint {
   private static final int NAMES_MAX = 1000;
-
-  private final Feed feed;
 
   private record Description(
       String feedId,
@@ -83,10 +79,6 @@ final class FeedInfoEndpoint implements Endpoint {
     }
   }
 
-  FeedInfoEndpoint(Feed feed) {
-    this.feed = feed;
-  }
-
   @Override
   public Operation operation() {
     return Operation.open(
@@ -95,11 +87,8 @@ final class FeedInfoEndpoint implements Endpoint {
             "changes_info",
             "changes",
             "Describe the feed and its available entries")
-        .query("collections", "names of collections to describe, separated by commas", STRING)
-        .query(
-            "connector",
-            "the source connector whose publications or unread drops are listed",
-            STRING)
+        .query("collections", "names of collections to describe, separated by commas")
+        .query("connector", "the source connector whose publications or unread drops are listed")
         .answers(Description.class)
         .codedErrors();
   }

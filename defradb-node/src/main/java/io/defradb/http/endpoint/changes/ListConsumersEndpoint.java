@@ -15,9 +15,7 @@ import org.jspecify.annotations.Nullable;
  * The HTTP endpoint {@code GET /api/v0/changes/consumers}, which lists the registered change feed
  * consumers, for which the node retains before and after images of documents.
  */
-final class ListConsumersEndpoint implements Endpoint {
-
-  private final Feed feed;
+record ListConsumersEndpoint(Feed feed) implements Endpoint {
 
   record Consumer(
       String name,
@@ -34,10 +32,6 @@ final class ListConsumersEndpoint implements Endpoint {
           connector == null ? null : feed.isAwaited(connector),
           it.expires());
     }
-  }
-
-  ListConsumersEndpoint(Feed feed) {
-    this.feed = feed;
   }
 
   @Override

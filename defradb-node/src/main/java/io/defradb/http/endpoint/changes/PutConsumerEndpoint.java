@@ -32,9 +32,7 @@ import org.jspecify.annotations.Nullable;
  * consumer or updates its position, so that the node retains the before and after images of unread
  * changes.
  */
-final class PutConsumerEndpoint implements Endpoint {
-
-  private final Feed feed;
+record PutConsumerEndpoint(Feed feed) implements Endpoint {
 
   private record ConsumerRequest(
       @Required String feedId,
@@ -64,10 +62,6 @@ final class PutConsumerEndpoint implements Endpoint {
       boolean evicted,
       List<Long> erasedThrough) {}
 
-  PutConsumerEndpoint(Feed feed) {
-    this.feed = feed;
-  }
-
   @Override
   public Operation operation() {
     return Operation.guarded(
@@ -77,7 +71,7 @@ final class PutConsumerEndpoint implements Endpoint {
             "changes_consumer_put",
             "changes",
             "Retain document images from an entry on, for a limited time")
-        .pathParameter("name", "the consumer's name", "{\"type\":\"string\"}")
+        .pathParameter("name", "the consumer's name")
         .jsonBody(ConsumerRequest.class)
         .answers(ListConsumersEndpoint.Consumer.class)
         .codedErrors();

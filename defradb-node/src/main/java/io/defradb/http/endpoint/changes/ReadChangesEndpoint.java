@@ -26,19 +26,15 @@ import org.jspecify.annotations.Nullable;
  * The HTTP endpoint {@code GET /api/v0/changes}, which reads the node's change feed from a given
  * sequence number, as a page, a long poll or a continuous stream.
  */
-final class ReadChangesEndpoint implements Endpoint {
+record ReadChangesEndpoint(Feed feed, GraphqlParser graphqlParser, InstantSource clock)
+    implements Endpoint {
   static final String LINES = "application/x-ndjson";
 
-  private static final String STRING = "{\"type\":\"string\"}";
   private static final int LIMIT = 1000;
   private static final int LIMIT_MAX = 10_000;
   private static final int NAMES_MAX = 1000;
   private static final long HEARTBEAT_MILLIS = 5000;
   private static final long TIMEOUT_MILLIS = 30_000;
-
-  private final Feed feed;
-  private final GraphqlParser graphqlParser;
-  private final InstantSource clock;
 
   private enum Mode {
     NORMAL,
@@ -55,51 +51,30 @@ final class ReadChangesEndpoint implements Endpoint {
   /** The feed and the position at which the caller wants to begin. */
   private record Place(@Nullable String feedId, Feed.Start start) {}
 
-  ReadChangesEndpoint(Feed feed, GraphqlParser graphqlParser, InstantSource clock) {
-    this.feed = feed;
-    this.graphqlParser = graphqlParser;
-    this.clock = clock;
-  }
-
   @Override
   public Operation operation() {
     return Operation.open(
             Method.GET, "/changes", "changes", "changes", "Read this node's commits in log order")
-        .query(
-            "feedId",
-            "the feed that since belongs to; status 410 if the node has another one",
-            STRING)
-        .query(
-            "since",
-            "entries after this number; 0 = all available ones; now = only new ones",
-            STRING)
-        .query(
-            "sinceTime", "the lastTime returned with that number; status 410 if it differs", STRING)
-        .query("limit", "approximate number of entries, 1 to 10000", "{\"type\":\"integer\"}")
-        .query("feed", "normal, longpoll, continuous or eventsource", STRING)
-        .query(
-            "heartbeat",
-            "milliseconds without entries before a heartbeat",
-            "{\"type\":\"integer\"}")
-        .query("timeout", "milliseconds that longpoll waits", "{\"type\":\"integer\"}")
-        .query("collections", "names, separated by commas", STRING)
-        .query(FilterParameter.NAME, FilterParameter.MEANING, STRING)
-        .query("docIDs", "separated by commas, at most 1000", STRING)
-        .query("shard", "i/n: documents with crc32(docID) mod n = i", STRING)
-        .query("kinds", "any of document, collection, schema, access", STRING)
-        .query("origin", "any of local, remote, ingest", STRING)
-        .query(
-            "fold",
-            "document = one entry for each document and transaction; only for pages",
-            STRING)
+        .query("feedId", "the feed that since belongs to; status 410 if the node has another one")
+        .query("since", "entries after this number; 0 = all available ones; now = only new ones")
+        .query("sinceTime", "the lastTime returned with that number; status 410 if it differs")
+        .queryInteger("limit", "approximate number of entries, 1 to 10000")
+        .query("feed", "normal, longpoll, continuous or eventsource")
+        .queryInteger("heartbeat", "milliseconds without entries before a heartbeat")
+        .queryInteger("timeout", "milliseconds that longpoll waits")
+        .query("collections", "names, separated by commas")
+        .query(FilterParameter.NAME, FilterParameter.MEANING)
+        .query("docIDs", "separated by commas, at most 1000")
+        .query("shard", "i/n: documents with crc32(docID) mod n = i")
+        .query("kinds", "any of document, collection, schema, access")
+        .query("origin", "any of local, remote, ingest")
+        .query("fold", "document = one entry for each document and transaction; only for pages")
         .query(
             "detail",
-            "full, or brief = without collectionID, fields, height, heads, origin, signer and user",
-            STRING)
+            "full, or brief = without collectionID, fields, height, heads, origin, signer and user")
         .query(
             "include",
-            "any of before, after, delta, block, fields, signature, conflicts, transitions",
-            STRING)
+            "any of before, after, delta, block, fields, signature, conflicts, transitions")
         .answers(FeedBodies.Page.class)
         .codedErrors();
   }

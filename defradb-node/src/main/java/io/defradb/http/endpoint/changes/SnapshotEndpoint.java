@@ -21,20 +21,10 @@ import org.jspecify.annotations.Nullable;
  * The HTTP endpoint {@code GET /api/v0/changes/snapshot}, which streams a consistent snapshot of
  * the documents in given collections, with the change feed position at which it was taken.
  */
-final class SnapshotEndpoint implements Endpoint {
-  private static final String STRING = "{\"type\":\"string\"}";
-  private static final String INTEGER = "{\"type\":\"integer\"}";
+record SnapshotEndpoint(Feed feed, GraphqlParser graphqlParser) implements Endpoint {
   private static final String VIEW = "view";
   private static final String OMISSIONS = "omissions";
   private static final int NAMES_MAX = 1000;
-
-  private final Feed feed;
-  private final GraphqlParser graphqlParser;
-
-  SnapshotEndpoint(Feed feed, GraphqlParser graphqlParser) {
-    this.feed = feed;
-    this.graphqlParser = graphqlParser;
-  }
 
   @Override
   public Operation operation() {
@@ -44,18 +34,15 @@ final class SnapshotEndpoint implements Endpoint {
             "changes_snapshot",
             "changes",
             "Stream documents as of one moment of the feed")
-        .query("collections", "names, separated by commas; required", STRING)
-        .query(FilterParameter.NAME, FilterParameter.MEANING, STRING)
-        .query("shard", "i/n: documents with crc32(docID) mod n = i", STRING)
-        .query("afterDocID", "continue after this document", STRING)
-        .query("afterCollectionID", "the collection of that document", STRING)
-        .query("deletedAfter", "include documents deleted after this seq", INTEGER)
-        .query(VIEW, "the filter of a copy; documents outside it count as deleted", STRING)
-        .query("limit", "maximum number of documents", INTEGER)
-        .query(
-            OMISSIONS,
-            "report what is hidden or evicted in the last line",
-            "{\"type\":\"boolean\"}")
+        .query("collections", "names, separated by commas; required")
+        .query(FilterParameter.NAME, FilterParameter.MEANING)
+        .query("shard", "i/n: documents with crc32(docID) mod n = i")
+        .query("afterDocID", "continue after this document")
+        .query("afterCollectionID", "the collection of that document")
+        .queryInteger("deletedAfter", "include documents deleted after this seq")
+        .query(VIEW, "the filter of a copy; documents outside it count as deleted")
+        .queryInteger("limit", "maximum number of documents")
+        .queryFlag(OMISSIONS, "report what is hidden or evicted in the last line")
         .answers(ReadChangesEndpoint.LINES, FeedBodies.SnapshotLine.class)
         .codedErrors();
   }

@@ -44,8 +44,8 @@ final class DeleteCollectionsEndpoint implements Endpoint {
             "delete_collections",
             CollectionEndpoints.TAG,
             "Remove collections from this node; all of them or, after an error, none")
-        .query("name", "Collection names, separated by commas", CollectionEndpoints.TEXT_SCHEMA)
-        .query("force", "Also remove their documents", "{\"type\":\"boolean\"}");
+        .query("name", "Collection names, separated by commas")
+        .queryFlag("force", "Also remove their documents");
   }
 
   @Override

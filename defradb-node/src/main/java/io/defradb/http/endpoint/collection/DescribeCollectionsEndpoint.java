@@ -18,13 +18,7 @@ import java.util.List;
  * The HTTP endpoint {@code GET /api/v0/collections}, which lists collection definitions with their
  * schemas.
  */
-final class DescribeCollectionsEndpoint implements Endpoint {
-  private final CollectionEditor editor;
-
-  DescribeCollectionsEndpoint(CollectionEditor editor) {
-    this.editor = editor;
-  }
-
+record DescribeCollectionsEndpoint(CollectionEditor editor) implements Endpoint {
   @Override
   public Operation operation() {
     return Operation.open(
@@ -33,17 +27,13 @@ final class DescribeCollectionsEndpoint implements Endpoint {
             "collection_describe",
             CollectionEndpoints.TAG,
             "Introspect collection(s) by name, schema id, or version id.")
-        .query("name", "Collection name", CollectionEndpoints.TEXT_SCHEMA)
-        .query("collection_id", "Collection ID", CollectionEndpoints.TEXT_SCHEMA)
-        .query("version_id", "Collection schema version id", CollectionEndpoints.TEXT_SCHEMA)
-        .query(
+        .query("name", "Collection name")
+        .query("collection_id", "Collection ID")
+        .query("version_id", "Collection schema version id")
+        .queryFlag(
             "get_inactive",
-            "If true, inactive collections will be returned in addition to active ones",
-            "{\"type\":\"boolean\"}")
-        .query(
-            "compact",
-            "List only the IDs of versions that change nothing, in RepeatedAs",
-            "{\"type\":\"boolean\"}")
+            "If true, inactive collections will be returned in addition to active ones")
+        .queryFlag("compact", "List only the IDs of versions that change nothing, in RepeatedAs")
         .answers(SharedSchema.COLLECTION_DEFINITION.list());
   }
 

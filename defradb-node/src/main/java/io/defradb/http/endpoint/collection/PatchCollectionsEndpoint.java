@@ -15,13 +15,7 @@ import io.defradb.v019.json.JsonBody;
  * The HTTP endpoint {@code PATCH /api/v0/collections}, which applies a JSON Patch to collection
  * definitions. The body is a JSON string that holds the patch.
  */
-final class PatchCollectionsEndpoint implements Endpoint {
-  private final CollectionEditor editor;
-
-  PatchCollectionsEndpoint(CollectionEditor editor) {
-    this.editor = editor;
-  }
-
+record PatchCollectionsEndpoint(CollectionEditor editor) implements Endpoint {
   @Override
   public Operation operation() {
     return Operation.guarded(

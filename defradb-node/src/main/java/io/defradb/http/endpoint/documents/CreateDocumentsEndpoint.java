@@ -50,26 +50,19 @@ record CreateDocumentsEndpoint() implements Endpoint {
   public Operation operation() {
     return Operations.onCollection(
             Method.POST, "collection_create", "Create documents in a collection")
-        .query("encrypt", "Encrypt the whole document", Operations.FLAG)
-        .query(
-            "encryptFields", "Names of the fields to encrypt, separated by commas", Operations.TEXT)
-        .query(SKIP_EXISTING, "Skip existing documents", Operations.FLAG)
-        .query(
+        .queryFlag("encrypt", "Encrypt the whole document")
+        .query("encryptFields", "Names of the fields to encrypt, separated by commas")
+        .queryFlag(SKIP_EXISTING, "Skip existing documents")
+        .queryFlag(
             SKIP_EQUAL,
-            "Skip existing documents, unless they are deleted or their key has other values",
-            Operations.FLAG)
-        .query(
-            UPSERT,
-            "Update the documents whose key or _docID exists; counters are totals",
-            Operations.FLAG)
-        .query(
+            "Skip existing documents, unless they are deleted or their key has other values")
+        .queryFlag(UPSERT, "Update the documents whose key or _docID exists; counters are totals")
+        .queryFlag(
             FILL,
-            "Set only the empty fields of the documents whose key or _docID exists, and create none",
-            Operations.FLAG)
-        .query(
+            "Set only the empty fields of the documents whose key or _docID exists, and create none")
+        .queryFlag(
             EXCLUSIVE,
-            "Conflict with concurrent transactions that also give this flag for the collection",
-            Operations.FLAG)
+            "Conflict with concurrent transactions that also give this flag for the collection")
         .query(
             RETURN_IDS,
             "Return the DocIDs in the order of the input. Generated clients send it by default, because the body is empty without the parameter",

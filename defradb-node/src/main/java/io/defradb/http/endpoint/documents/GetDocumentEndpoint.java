@@ -15,7 +15,7 @@ record GetDocumentEndpoint() implements Endpoint {
   @Override
   public Operation operation() {
     return Operations.onDocument(Method.GET, "collection_get", "Get a document by its DocID")
-        .query("show_deleted", "Include deleted documents", Operations.FLAG)
+        .queryFlag("show_deleted", "Include deleted documents")
         .answers(Operations.OBJECT);
   }
 

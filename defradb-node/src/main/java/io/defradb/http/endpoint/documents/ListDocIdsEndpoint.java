@@ -18,7 +18,7 @@ record ListDocIdsEndpoint() implements Endpoint {
   @Override
   public Operation operation() {
     return Operations.onCollection(Method.GET, "collection_keys", "Stream all DocIDs")
-        .query("show_deleted", "Include deleted documents", Operations.FLAG)
+        .queryFlag("show_deleted", "Include deleted documents")
         .answers(Operation.EVENT_STREAM, Operations.OBJECT);
   }
 

@@ -18,8 +18,6 @@ import java.util.function.BiFunction;
  */
 final class Operations {
   static final String OBJECT = SharedSchema.DOCUMENT.one();
-  static final String TEXT = "{\"type\":\"string\"}";
-  static final String FLAG = "{\"type\":\"boolean\"}";
   static final String CHANGED =
       "{\"type\":\"object\",\"properties\":{\"Count\":{\"type\":\"integer\"},"
           + "\"DocIDs\":{\"type\":\"array\",\"items\":{\"type\":\"string\"}}}}";
@@ -28,13 +26,13 @@ final class Operations {
 
   static Operation onCollection(Method method, String id, String summary) {
     return Operation.open(method, "/collections/{name}", id, "collection", summary)
-        .pathParameter("name", "Collection name", TEXT);
+        .pathParameter("name", "Collection name");
   }
 
   static Operation onDocument(Method method, String id, String summary) {
     return Operation.open(method, "/collections/{name}/{docID}", id, "collection", summary)
-        .pathParameter("name", "Collection name", TEXT)
-        .pathParameter("docID", "DocID", TEXT);
+        .pathParameter("name", "Collection name")
+        .pathParameter("docID", "DocID");
   }
 
   /** Runs work in one transaction on the collection that the path names. */

@@ -28,7 +28,6 @@ public final class ErasureEndpoints {
   private static final int RUNNING_MAX = 4;
 
   private static final int PAGE = 100;
-  private static final String TEXT = "{\"type\":\"string\"}";
 
   private final Erasures erasures;
   private final Semaphore running = new Semaphore(RUNNING_MAX);
@@ -61,8 +60,7 @@ public final class ErasureEndpoints {
             this::preview),
         limited(
             operation(Method.POST, "/orders", "order", "Erase documents from all nodes")
-                .query(
-                    "force", "Also name documents that this node lacks", "{\"type\":\"boolean\"}")
+                .queryFlag("force", "Also name documents that this node lacks")
                 .jsonBody(ByIds.class)
                 .answers(OrderStatusBody.class),
             this::order),
@@ -114,11 +112,11 @@ public final class ErasureEndpoints {
 
   private static Operation ofOrder(String path, String id, String summary) {
     return operation(Method.GET, "/orders/{id}" + path, id, summary)
-        .pathParameter("id", "ID of the order", TEXT);
+        .pathParameter("id", "ID of the order");
   }
 
   private static Operation ofPeer(Method method, String id, String summary) {
-    return operation(method, "/peers/{peer}", id, summary).pathParameter("peer", "Peer ID", TEXT);
+    return operation(method, "/peers/{peer}", id, summary).pathParameter("peer", "Peer ID");
   }
 
   private static String peer(HttpCall call) {

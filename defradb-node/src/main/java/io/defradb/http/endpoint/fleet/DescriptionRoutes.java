@@ -9,7 +9,6 @@ import java.util.List;
 
 /** Defines the HTTP operations that plan and apply the text of a {@code fleet.yaml}. */
 final class DescriptionRoutes {
-  private static final String YAML = "{\"type\":\"string\",\"description\":\"A fleet.yaml\"}";
 
   private DescriptionRoutes() {}
 
@@ -17,7 +16,7 @@ final class DescriptionRoutes {
     return List.of(
         new FleetRoute(
             FleetRoute.post("/fleet/plan", "fleet_plan", "List the changes that a file would make")
-                .textBody(YAML)
+                .textBody()
                 .answers(Plan.class),
             (fleet, call) -> Response.json(fleet.plan(call.bodyText(), call.principal()))),
         new FleetRoute(
@@ -26,11 +25,8 @@ final class DescriptionRoutes {
                     "number",
                     "The number of the reviewed plan; fails if the fleet has changed since then",
                     "{\"type\":\"integer\",\"minimum\":0}")
-                .query(
-                    "confirm",
-                    "Proceed even if undelivered writes are stranded",
-                    "{\"type\":\"boolean\"}")
-                .textBody(YAML)
+                .queryFlag("confirm", "Proceed even if undelivered writes are stranded")
+                .textBody()
                 .answers(Plan.class),
             (fleet, call) ->
                 Response.json(

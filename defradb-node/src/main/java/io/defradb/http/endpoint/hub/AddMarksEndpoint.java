@@ -34,7 +34,7 @@ record AddMarksEndpoint(FeedMarks marks) implements Endpoint {
             "changes_marks_add",
             "changes",
             "Record up to where another feed has the commits of this one")
-        .pathParameter("otherFeedId", "the feed of another node", "{\"type\":\"string\"}")
+        .pathParameter("otherFeedId", "the feed of another node")
         .jsonBody(MarksRequest.class)
         .codedErrors();
   }

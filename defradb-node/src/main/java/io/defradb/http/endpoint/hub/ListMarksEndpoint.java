@@ -28,7 +28,7 @@ record ListMarksEndpoint(FeedMarks marks) implements Endpoint {
             "changes_marks",
             "changes",
             "List the marks that translate positions of another feed")
-        .pathParameter("otherFeedId", "the feed of another node", "{\"type\":\"string\"}")
+        .pathParameter("otherFeedId", "the feed of another node")
         .answers(Marks.class)
         .codedErrors();
   }

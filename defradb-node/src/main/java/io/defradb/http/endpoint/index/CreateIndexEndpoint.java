@@ -22,7 +22,7 @@ import java.util.Optional;
  * The HTTP endpoint {@code POST /api/v0/collections/{name}/indexes}, which creates a secondary
  * index on a collection.
  */
-final class CreateIndexEndpoint implements Endpoint {
+record CreateIndexEndpoint(CollectionEditor editor) implements Endpoint {
   private static final JsonShape SHAPE =
       JsonShape.of("client.IndexDescription")
           .text("Name")
@@ -30,12 +30,6 @@ final class CreateIndexEndpoint implements Endpoint {
               "Fields",
               JsonShape.of("client.IndexedFieldDescription").text("Name").flag("Descending"))
           .flag("Unique");
-
-  private final CollectionEditor editor;
-
-  CreateIndexEndpoint(CollectionEditor editor) {
-    this.editor = editor;
-  }
 
   @Override
   public Operation operation() {
@@ -46,7 +40,7 @@ final class CreateIndexEndpoint implements Endpoint {
             "index_create",
             IndexEndpoints.TAG,
             "Create a secondary index")
-        .pathParameter("name", "Collection name", IndexEndpoints.TEXT_SCHEMA)
+        .pathParameter("name", "Collection name")
         .jsonBody(SHAPE)
         .answers(SharedSchema.INDEX.one());
   }

@@ -14,13 +14,7 @@ import java.util.Optional;
  * The HTTP endpoint {@code DELETE /api/v0/collections/{name}/indexes/{index}}, which drops a
  * secondary index of a collection.
  */
-final class DropIndexEndpoint implements Endpoint {
-  private final CollectionEditor editor;
-
-  DropIndexEndpoint(CollectionEditor editor) {
-    this.editor = editor;
-  }
-
+record DropIndexEndpoint(CollectionEditor editor) implements Endpoint {
   @Override
   public Operation operation() {
     return Operation.guarded(
@@ -30,8 +24,8 @@ final class DropIndexEndpoint implements Endpoint {
             "index_drop",
             IndexEndpoints.TAG,
             "Delete a secondary index")
-        .pathParameter("name", "Collection name", IndexEndpoints.TEXT_SCHEMA)
-        .pathParameter("index", "", IndexEndpoints.TEXT_SCHEMA);
+        .pathParameter("name", "Collection name")
+        .pathParameter("index", "");
   }
 
   @Override

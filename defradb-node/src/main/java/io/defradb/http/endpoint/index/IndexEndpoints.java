@@ -8,7 +8,6 @@ import java.util.List;
 /** Lists the HTTP endpoints that create, list and drop secondary indexes. */
 public final class IndexEndpoints {
   static final String TAG = "index";
-  static final String TEXT_SCHEMA = "{\"type\":\"string\"}";
   static final String LIST_SCHEMA = SharedSchema.INDEX.list();
 
   private IndexEndpoints() {}

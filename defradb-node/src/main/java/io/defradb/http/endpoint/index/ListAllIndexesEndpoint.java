@@ -17,14 +17,8 @@ import java.util.TreeMap;
  * The HTTP endpoint {@code GET /api/v0/collections/indexes}, which lists the secondary indexes of
  * all collections, grouped by collection name. Collections without an index are omitted.
  */
-final class ListAllIndexesEndpoint implements Endpoint {
+record ListAllIndexesEndpoint(CollectionEditor editor) implements Endpoint {
   private static final CollectionFilter ACTIVE = new CollectionFilter(null, null, null, false);
-
-  private final CollectionEditor editor;
-
-  ListAllIndexesEndpoint(CollectionEditor editor) {
-    this.editor = editor;
-  }
 
   @Override
   public Operation operation() {

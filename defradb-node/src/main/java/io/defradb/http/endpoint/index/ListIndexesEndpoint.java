@@ -15,13 +15,7 @@ import java.util.Optional;
  * The HTTP endpoint {@code GET /api/v0/collections/{name}/indexes}, which lists the secondary
  * indexes of one collection.
  */
-final class ListIndexesEndpoint implements Endpoint {
-  private final CollectionEditor editor;
-
-  ListIndexesEndpoint(CollectionEditor editor) {
-    this.editor = editor;
-  }
-
+record ListIndexesEndpoint(CollectionEditor editor) implements Endpoint {
   @Override
   public Operation operation() {
     return Operation.open(
@@ -30,7 +24,7 @@ final class ListIndexesEndpoint implements Endpoint {
             "index_list",
             IndexEndpoints.TAG,
             "List secondary indexes")
-        .pathParameter("name", "Collection name", IndexEndpoints.TEXT_SCHEMA)
+        .pathParameter("name", "Collection name")
         .answers(IndexEndpoints.LIST_SCHEMA);
   }
 

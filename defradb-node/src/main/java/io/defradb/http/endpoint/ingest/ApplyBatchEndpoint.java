@@ -20,21 +20,15 @@ import io.defradb.http.Response;
  * Kafka partition exactly once, storing the partition's offset in the same transaction. Other
  * partitioned sources can use it, too.
  */
-final class ApplyBatchEndpoint implements Endpoint {
+record ApplyBatchEndpoint(Ingest ingest) implements Endpoint {
   private static final int BODY_BYTES_MAX = 16 * 1024 * 1024;
   private static final int CONFLICT = 409;
   private static final int UNPROCESSABLE = 422;
-
-  private final Ingest ingest;
 
   private record Rejection(String error, String code, int operation, long offset) {}
 
   private record Mismatch(
       String error, String code, SourcePartition stored, SourcePartition given) {}
-
-  ApplyBatchEndpoint(Ingest ingest) {
-    this.ingest = ingest;
-  }
 
   @Override
   public Operation operation() {

@@ -14,14 +14,7 @@ import io.defradb.http.Response;
  * The HTTP endpoint {@code DELETE /api/v0/ingest/positions}, which deletes the offset that the node
  * stored for a Kafka partition, so that the partition's records can be ingested again.
  */
-final class ForgetPositionEndpoint implements Endpoint {
-  private static final String TEXT = "{\"type\":\"string\"}";
-
-  private final Ingest ingest;
-
-  ForgetPositionEndpoint(Ingest ingest) {
-    this.ingest = ingest;
-  }
+record ForgetPositionEndpoint(Ingest ingest) implements Endpoint {
 
   @Override
   public Operation operation() {
@@ -32,9 +25,9 @@ final class ForgetPositionEndpoint implements Endpoint {
             "ingest_position_delete",
             "ingest",
             "Delete the stored position of a partition of an external source")
-        .query("sink", "its sink", TEXT)
-        .query("topic", "the partition's topic", TEXT)
-        .query("partition", "the partition's number", "{\"type\":\"integer\"}")
+        .query("sink", "its sink")
+        .query("topic", "the partition's topic")
+        .queryInteger("partition", "the partition's number")
         .codedErrors();
   }
 

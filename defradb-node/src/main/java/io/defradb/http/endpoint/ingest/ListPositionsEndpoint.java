@@ -19,9 +19,7 @@ import org.jspecify.annotations.Nullable;
  * The HTTP endpoint {@code GET /api/v0/ingest/positions}, which lists the offset that the node has
  * stored for each ingested Kafka partition, for one sink connector or all.
  */
-final class ListPositionsEndpoint implements Endpoint {
-
-  private final Ingest ingest;
+record ListPositionsEndpoint(Ingest ingest) implements Endpoint {
 
   private record Positions(String feedId, List<Position> positions) {}
 
@@ -32,10 +30,6 @@ final class ListPositionsEndpoint implements Endpoint {
       @Nullable Long takeover,
       Instant time) {}
 
-  ListPositionsEndpoint(Ingest ingest) {
-    this.ingest = ingest;
-  }
-
   @Override
   public Operation operation() {
     return Operation.guarded(
@@ -45,7 +39,7 @@ final class ListPositionsEndpoint implements Endpoint {
             "ingest_positions",
             "ingest",
             "List the stored positions of partitions of external sources")
-        .query("sink", "return only the positions of this sink", "{\"type\":\"string\"}")
+        .query("sink", "return only the positions of this sink")
         .answers(Positions.class)
         .codedErrors();
   }

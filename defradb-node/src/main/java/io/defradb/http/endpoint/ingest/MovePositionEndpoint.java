@@ -19,9 +19,7 @@ import org.jspecify.annotations.Nullable;
  * The HTTP endpoint {@code PUT /api/v0/ingest/positions}, by which a sink connector keeps the
  * positions of several hubs in step.
  */
-final class MovePositionEndpoint implements Endpoint {
-
-  private final Ingest ingest;
+record MovePositionEndpoint(Ingest ingest) implements Endpoint {
 
   private record PositionRequest(
       @Required String move,
@@ -33,10 +31,6 @@ final class MovePositionEndpoint implements Endpoint {
       @Required @Nullable Long partition,
       @Required @Nullable Long offset,
       String digest) {}
-
-  MovePositionEndpoint(Ingest ingest) {
-    this.ingest = ingest;
-  }
 
   @Override
   public Operation operation() {

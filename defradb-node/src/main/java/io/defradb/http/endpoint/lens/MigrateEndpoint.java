@@ -27,20 +27,12 @@ import org.jspecify.annotations.Nullable;
  * the posted documents through a version's schema migration (lens) and return the results without
  * storing them.
  */
-final class MigrateEndpoint implements Endpoint {
+record MigrateEndpoint(Lenses lenses, boolean isDown) implements Endpoint {
   private static final JsonShape SHAPE =
       JsonShape.of("http.migrateRequest")
           .text("CollectionID")
           .with("Data", new ListOf(Simple.OBJECT))
           .selecting("CollectionID");
-
-  private final Lenses lenses;
-  private final boolean isDown;
-
-  MigrateEndpoint(Lenses lenses, boolean isDown) {
-    this.lenses = lenses;
-    this.isDown = isDown;
-  }
 
   @Override
   public Operation operation() {
@@ -49,7 +41,7 @@ final class MigrateEndpoint implements Endpoint {
             "/lens/registry/{version}/" + way,
             "lens_registry_migrate_" + way,
             "Migrate documents " + way)
-        .pathParameter("version", "Schema version ID", "{\"type\":\"string\"}")
+        .pathParameter("version", "Schema version ID")
         .jsonBody(SHAPE)
         .answers("{\"type\":\"array\",\"items\":{\"type\":\"object\"}}");
   }

@@ -15,17 +15,11 @@ import io.defradb.v019.json.LensShapes;
  * schema migration (lens) for a collection version. It applies until lenses are reloaded, and does
  * not appear in the collection definition.
  */
-final class RegisterLensEndpoint implements Endpoint {
+record RegisterLensEndpoint(Lenses lenses) implements Endpoint {
   private static final JsonShape SHAPE =
       JsonShape.of("http.setMigrationRequest")
           .text("CollectionID")
           .object("Config", LensShapes.LENS);
-
-  private final Lenses lenses;
-
-  RegisterLensEndpoint(Lenses lenses) {
-    this.lenses = lenses;
-  }
 
   @Override
   public Operation operation() {

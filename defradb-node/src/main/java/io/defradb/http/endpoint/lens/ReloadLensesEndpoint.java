@@ -11,13 +11,7 @@ import io.defradb.lens.Lenses;
  * WebAssembly modules of schema migrations (lenses) and all temporarily registered lenses. Lenses
  * in collection definitions stay.
  */
-final class ReloadLensesEndpoint implements Endpoint {
-  private final Lenses lenses;
-
-  ReloadLensesEndpoint(Lenses lenses) {
-    this.lenses = lenses;
-  }
-
+record ReloadLensesEndpoint(Lenses lenses) implements Endpoint {
   @Override
   public Operation operation() {
     return LensEndpoints.operation(

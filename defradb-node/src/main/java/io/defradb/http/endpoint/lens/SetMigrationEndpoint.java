@@ -17,21 +17,13 @@ import io.defradb.v019.json.LensShapes;
  * converts documents between two schema versions of a collection. The versions may still be unknown
  * to the node.
  */
-final class SetMigrationEndpoint implements Endpoint {
+record SetMigrationEndpoint(CollectionEditor editor, Lenses lenses) implements Endpoint {
   private static final JsonShape SHAPE =
       JsonShape.of("client.LensConfig")
           .text("SourceSchemaVersionID")
           .text("DestinationSchemaVersionID")
           .objects("Lenses", LensShapes.MODULE)
           .object("Lens", LensShapes.LENS);
-
-  private final CollectionEditor editor;
-  private final Lenses lenses;
-
-  SetMigrationEndpoint(CollectionEditor editor, Lenses lenses) {
-    this.editor = editor;
-    this.lenses = lenses;
-  }
 
   @Override
   public Operation operation() {

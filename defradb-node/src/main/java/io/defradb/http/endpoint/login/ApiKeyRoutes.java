@@ -1,7 +1,6 @@
 package io.defradb.http.endpoint.login;
 
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
-import static io.defradb.http.endpoint.login.LoginRoute.TEXT;
 import static io.defradb.http.endpoint.login.LoginRoute.operation;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
@@ -80,7 +79,7 @@ record ApiKeyRoutes(Logins logins, InstantSource clock, SecureRandom random) {
             (call, store, transaction) -> list(new Holdings(store, transaction))),
         new LoginRoute(
             operation(Method.DELETE, "/api-keys/{id}", "api_key_revoke", "Revoke an API key")
-                .pathParameter("id", "ID of the key", TEXT)
+                .pathParameter("id", "ID of the key")
                 .answers(RevokedKey.class),
             logins,
             (call, store, transaction) ->

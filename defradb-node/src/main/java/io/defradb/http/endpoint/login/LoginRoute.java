@@ -19,8 +19,6 @@ import java.util.regex.Pattern;
 
 /** An operation on API keys or roles. It runs in a transaction of its own. */
 record LoginRoute(Operation operation, Logins logins, Handler handler) implements Endpoint {
-  static final String TEXT = "{\"type\":\"string\"}";
-
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
 
   interface Handler {

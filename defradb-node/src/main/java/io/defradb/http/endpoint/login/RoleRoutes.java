@@ -1,7 +1,6 @@
 package io.defradb.http.endpoint.login;
 
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
-import static io.defradb.http.endpoint.login.LoginRoute.TEXT;
 import static io.defradb.http.endpoint.login.LoginRoute.operation;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
@@ -90,7 +89,7 @@ record RoleRoutes(Logins logins) {
 
   private static Operation named(Method method, String below, String id, String summary) {
     return operation(method, "/roles/{name}" + below, id, summary)
-        .pathParameter("name", "Name of the role", TEXT);
+        .pathParameter("name", "Name of the role");
   }
 
   private static String name(HttpCall call) {

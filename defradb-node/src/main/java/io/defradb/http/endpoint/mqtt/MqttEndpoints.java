@@ -12,6 +12,7 @@ import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
+import io.defradb.http.endpoint.SeparateEndpoint;
 import io.defradb.http.endpoint.node.NodeControl;
 import io.defradb.json.Required;
 import io.defradb.multiformats.Bytes;
@@ -22,7 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,7 +31,6 @@ import org.jspecify.annotations.Nullable;
 /** Defines the endpoints for the subscription to an MQTT broker, and for its rejected messages. */
 public final class MqttEndpoints {
   private static final int PAGE_MAX = 100;
-  private static final String NUMBER = "{\"type\":\"integer\"}";
 
   private final NodeControl node;
 
@@ -104,22 +103,13 @@ public final class MqttEndpoints {
 
   private record Discarded(long count) {}
 
-  private record Route(Operation operation, Function<HttpCall, Response> handler)
-      implements Endpoint {
-    @Override
-    public Response handle(HttpCall call) {
-      call.requireNoTransaction();
-      return handler.apply(call);
-    }
-  }
-
   public MqttEndpoints(NodeControl node) {
     this.node = node;
   }
 
   public List<Endpoint> all() {
     return List.of(
-        new Route(
+        new SeparateEndpoint(
             operation(
                     Permission.PEER_READ,
                     Method.GET,
@@ -128,17 +118,17 @@ public final class MqttEndpoints {
                     "Show the subscription to the MQTT broker")
                 .answers(Status.class),
             call -> status()),
-        new Route(
+        new SeparateEndpoint(
             operation(
                     Permission.NODE_DUMP,
                     Method.GET,
                     "/rejected",
                     "rejected",
                     "List up to 100 rejected MQTT messages, oldest first")
-                .query("after", "Only messages with greater numbers", NUMBER)
+                .queryInteger("after", "Only messages with greater numbers")
                 .answersListOf(Rejected.class),
             this::rejections),
-        new Route(
+        new SeparateEndpoint(
             Operation.open(
                     Method.GET,
                     "/mqtt/rejected/members",
@@ -148,7 +138,7 @@ public final class MqttEndpoints {
                 .codedErrors()
                 .answersListOf(Rejected.class),
             this::samples),
-        new Route(
+        new SeparateEndpoint(
             operation(
                     Permission.PEER_READ,
                     Method.POST,
@@ -158,7 +148,7 @@ public final class MqttEndpoints {
                 .jsonBody(Trial.class)
                 .answersListOf(Preview.class),
             this::preview),
-        new Route(
+        new SeparateEndpoint(
             operation(
                     Permission.SCHEMA_CHANGE,
                     Method.POST,
@@ -167,14 +157,14 @@ public final class MqttEndpoints {
                     "Store the rejected MQTT messages that fit now")
                 .answers(MqttIntake.Retry.class),
             call -> retry()),
-        new Route(
+        new SeparateEndpoint(
             operation(
                     Permission.SCHEMA_CHANGE,
                     Method.DELETE,
                     "/rejected",
                     "discard",
                     "Delete rejected MQTT messages")
-                .query("up_to", "Only messages up to this number", NUMBER)
+                .queryInteger("up_to", "Only messages up to this number")
                 .answers(Discarded.class),
             this::discard));
   }

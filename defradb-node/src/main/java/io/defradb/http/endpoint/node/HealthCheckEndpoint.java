@@ -17,7 +17,7 @@ record HealthCheckEndpoint(NodeControl node) implements Endpoint {
   @Override
   public Operation operation() {
     return Operation.root("/health-check", "health_check", "Check whether the node works")
-        .query(ALLOW_FULL, "A node that can only read is healthy, too", "{\"type\":\"boolean\"}");
+        .queryFlag(ALLOW_FULL, "A node that can only read is healthy, too");
   }
 
   @Override

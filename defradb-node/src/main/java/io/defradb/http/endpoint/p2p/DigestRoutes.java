@@ -23,8 +23,6 @@ final class DigestRoutes {
   private static final int DOCUMENTS = 1000;
   private static final int DOCUMENTS_MAX = 100_000;
 
-  private static final String TEXT = "{\"type\":\"string\"}";
-
   private record CompareRequest(
       @JsonProperty("Info") @Nullable PeerInfo peer,
       @JsonProperty("Collections") @Selector List<String> collections,
@@ -40,7 +38,7 @@ final class DigestRoutes {
                     "/p2p/digest",
                     "peer_digest",
                     "Get digests that are equal on nodes with the same documents")
-                .query("collections", "Collection names, separated by commas", TEXT)
+                .query("collections", "Collection names, separated by commas")
                 .answersListOf(CollectionDigest.class),
             DigestRoutes::digest),
         new P2pRoute(

@@ -30,11 +30,7 @@ final class SubscriptionRoutes {
         P2pEndpoints.api(Method.GET, path, id + "_list", "List " + noun + " with subscriptions");
     Operation add = P2pEndpoints.api(Method.POST, path, id + "_add", "Subscribe to " + noun);
     if (hasNewOnly) {
-      add =
-          add.query(
-              NEW_ONLY,
-              "Only changes from now on; fetch no existing documents",
-              "{\"type\":\"boolean\"}");
+      add = add.queryFlag(NEW_ONLY, "Only changes from now on; fetch no existing documents");
     }
     Operation remove =
         P2pEndpoints.api(Method.DELETE, path, id + "_remove", "End " + noun + " subscriptions");

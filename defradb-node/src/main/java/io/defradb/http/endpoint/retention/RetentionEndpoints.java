@@ -14,6 +14,7 @@ import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
+import io.defradb.http.endpoint.SeparateEndpoint;
 import io.defradb.replication.Replication;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,8 +31,6 @@ public final class RetentionEndpoints {
   private static final int RUNNING_MAX = 3;
 
   private static final String PATH = "/retention/{name}";
-  private static final String TEXT = "{\"type\":\"string\"}";
-  private static final String FLAG = "{\"type\":\"boolean\"}";
 
   private final Supplier<Retention> retention;
   private final @Nullable Replication replication;
@@ -42,15 +41,6 @@ public final class RetentionEndpoints {
   private record Usage(@JsonUnwrapped StorageReport.Usage parts, long totalBytes) {}
 
   private record Truncated(long count) {}
-
-  private record Route(Operation operation, Function<HttpCall, Response> handler)
-      implements Endpoint {
-    @Override
-    public Response handle(HttpCall call) {
-      call.requireNoTransaction();
-      return handler.apply(call);
-    }
-  }
 
   /** {@code replication} is null without peers. */
   public RetentionEndpoints(Supplier<Retention> retention, @Nullable Replication replication) {
@@ -65,7 +55,7 @@ public final class RetentionEndpoints {
                     "/retention",
                     "retention_status",
                     "Show what retention policies remove, and what waits")
-                .query("collection", "Only this collection", TEXT)
+                .query("collection", "Only this collection")
                 .answersListOf(RetentionStatusBody.class),
             this::status),
         slow(
@@ -74,11 +64,11 @@ public final class RetentionEndpoints {
                     PATH,
                     "retention_set",
                     "Replace the retention policy of a collection")
-                .query("dry_run", "Only show what the policy would remove", FLAG)
+                .queryFlag("dry_run", "Only show what the policy would remove")
                 .jsonBody(PolicyJson.class)
                 .answers(RetentionStatusBody.class),
             this::set),
-        new Route(
+        new SeparateEndpoint(
             change(
                 Method.DELETE,
                 PATH,
@@ -95,7 +85,7 @@ public final class RetentionEndpoints {
                     "/collections/{name}/truncate",
                     "collection_truncate",
                     "Remove all documents of a collection from this node only")
-                .query("force", "Also remove documents that peers or consumers still need", FLAG)
+                .queryFlag("force", "Also remove documents that peers or consumers still need")
                 .answers(Truncated.class),
             this::truncate));
   }
@@ -107,12 +97,12 @@ public final class RetentionEndpoints {
 
   private static Operation change(Method method, String path, String id, String summary) {
     return Operation.guarded(Permission.SCHEMA_CHANGE, method, path, id, "retention", summary)
-        .pathParameter("name", "Collection name", TEXT)
+        .pathParameter("name", "Collection name")
         .codedErrors();
   }
 
-  private Route slow(Operation operation, Function<HttpCall, Response> handler) {
-    return new Route(
+  private SeparateEndpoint slow(Operation operation, Function<HttpCall, Response> handler) {
+    return new SeparateEndpoint(
         operation,
         call -> {
           if (!running.tryAcquire()) {

@@ -12,13 +12,7 @@ import io.defradb.http.Response;
  * The HTTP endpoint {@code POST /api/v0/schema/default}, which makes the schema version named in
  * the request body the active version of its collection.
  */
-final class ActivateSchemaEndpoint implements Endpoint {
-  private final CollectionEditor editor;
-
-  ActivateSchemaEndpoint(CollectionEditor editor) {
-    this.editor = editor;
-  }
-
+record ActivateSchemaEndpoint(CollectionEditor editor) implements Endpoint {
   @Override
   public Operation operation() {
     return Operation.guarded(
@@ -28,7 +22,7 @@ final class ActivateSchemaEndpoint implements Endpoint {
             "set_default_schema_version",
             SchemaEndpoints.TAG,
             "Set the default schema version for a collection")
-        .textBody(SchemaEndpoints.TEXT_SCHEMA);
+        .textBody();
   }
 
   @Override

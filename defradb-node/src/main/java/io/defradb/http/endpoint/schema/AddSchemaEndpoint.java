@@ -19,13 +19,7 @@ import java.util.Map;
  * The HTTP endpoint {@code POST /api/v0/schema}, which creates collections from type definitions in
  * GraphQL SDL.
  */
-final class AddSchemaEndpoint implements Endpoint {
-
-  private final CollectionEditor editor;
-
-  AddSchemaEndpoint(CollectionEditor editor) {
-    this.editor = editor;
-  }
+record AddSchemaEndpoint(CollectionEditor editor) implements Endpoint {
 
   @Override
   public Operation operation() {
@@ -36,11 +30,10 @@ final class AddSchemaEndpoint implements Endpoint {
             "add_schema",
             SchemaEndpoints.TAG,
             "Add a new schema definition")
-        .query(
+        .queryFlag(
             "extend",
-            "Give existing types what they lack. NotApplied lists their other differences",
-            "{\"type\":\"boolean\"}")
-        .textBody(SchemaEndpoints.TEXT_SCHEMA)
+            "Give existing types what they lack. NotApplied lists their other differences")
+        .textBody()
         .answers(SharedSchema.COLLECTION.list());
   }
 

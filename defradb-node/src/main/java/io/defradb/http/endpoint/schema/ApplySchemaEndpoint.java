@@ -27,8 +27,8 @@ record ApplySchemaEndpoint(Database database) implements Endpoint {
             "apply_schema",
             SchemaEndpoints.TAG,
             "Make the types equal to those of an SDL text")
-        .query("dryRun", "Try the steps, and change nothing", "{\"type\":\"boolean\"}")
-        .textBody(SchemaEndpoints.TEXT_SCHEMA)
+        .queryFlag("dryRun", "Try the steps, and change nothing")
+        .textBody()
         .answers(Plan.class)
         .codedErrors();
   }

@@ -20,7 +20,7 @@ record CompareSchemaEndpoint() implements Endpoint {
             "compare_schema",
             SchemaEndpoints.TAG,
             "Compare the types with those of an SDL text")
-        .textBody(SchemaEndpoints.TEXT_SCHEMA)
+        .textBody()
         .answers(ApplySchemaEndpoint.Plan.class)
         .codedErrors();
   }

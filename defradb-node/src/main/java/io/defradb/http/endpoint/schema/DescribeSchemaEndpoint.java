@@ -16,13 +16,7 @@ import io.defradb.v019.schema.SchemaJson;
  * The HTTP endpoint {@code GET /api/v0/schema}, which lists all versions of the collections'
  * schemas, optionally filtered by name, root or version ID.
  */
-final class DescribeSchemaEndpoint implements Endpoint {
-  private final CollectionEditor editor;
-
-  DescribeSchemaEndpoint(CollectionEditor editor) {
-    this.editor = editor;
-  }
-
+record DescribeSchemaEndpoint(CollectionEditor editor) implements Endpoint {
   @Override
   public Operation operation() {
     return Operation.open(
@@ -31,9 +25,9 @@ final class DescribeSchemaEndpoint implements Endpoint {
             "schema_describe",
             SchemaEndpoints.TAG,
             "Introspect schema(s) by name, schema root, or version id.")
-        .query("name", "Schema name", SchemaEndpoints.TEXT_SCHEMA)
-        .query("root", "Schema root", SchemaEndpoints.TEXT_SCHEMA)
-        .query("version_id", "Schema version id", SchemaEndpoints.TEXT_SCHEMA)
+        .query("name", "Schema name")
+        .query("root", "Schema root")
+        .query("version_id", "Schema version id")
         .answers(SharedSchema.SCHEMA.list());
   }
 

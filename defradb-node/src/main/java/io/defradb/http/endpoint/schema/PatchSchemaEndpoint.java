@@ -18,20 +18,12 @@ import io.defradb.v019.json.LensShapes;
  * The HTTP endpoint {@code PATCH /api/v0/schema}, which creates new schema versions by applying a
  * JSON Patch, and activates them if requested.
  */
-final class PatchSchemaEndpoint implements Endpoint {
+record PatchSchemaEndpoint(CollectionEditor editor, Lenses lenses) implements Endpoint {
   private static final JsonShape SHAPE =
       JsonShape.of("http.patchSchemaRequest")
           .text("Patch")
           .flag("SetAsDefaultVersion")
           .separate("Migration", LensShapes.LENS);
-
-  private final CollectionEditor editor;
-  private final Lenses lenses;
-
-  PatchSchemaEndpoint(CollectionEditor editor, Lenses lenses) {
-    this.editor = editor;
-    this.lenses = lenses;
-  }
 
   @Override
   public Operation operation() {

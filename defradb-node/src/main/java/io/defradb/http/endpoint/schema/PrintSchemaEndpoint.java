@@ -13,7 +13,7 @@ record PrintSchemaEndpoint() implements Endpoint {
   public Operation operation() {
     return Operation.open(
             Method.GET, "/schema/sdl", "print_schema", SchemaEndpoints.TAG, "Get the types as SDL")
-        .query("name", "Only this type", SchemaEndpoints.TEXT_SCHEMA)
+        .query("name", "Only this type")
         .answers(Operation.TEXT, SchemaEndpoints.TEXT_SCHEMA)
         .codedErrors();
   }

@@ -2,14 +2,13 @@ package io.defradb.http.endpoint.store;
 
 import io.defradb.acp.NodeAccess.Permission;
 import io.defradb.http.Endpoint;
-import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
+import io.defradb.http.endpoint.SeparateEndpoint;
 import io.defradb.text.Quantities;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Function;
 
 /** Defines the endpoints that maintain the store. */
 public final class StoreEndpoints {
@@ -19,18 +18,9 @@ public final class StoreEndpoints {
 
   private StoreEndpoints() {}
 
-  private record Route(Operation operation, Function<HttpCall, Response> handler)
-      implements Endpoint {
-    @Override
-    public Response handle(HttpCall call) {
-      call.requireNoTransaction();
-      return handler.apply(call);
-    }
-  }
-
   public static List<Endpoint> all(StoreControl store) {
     return List.of(
-        new Route(
+        new SeparateEndpoint(
             Operation.guarded(
                     Permission.NODE_DUMP,
                     Method.POST,
@@ -38,10 +28,7 @@ public final class StoreEndpoints {
                     "store_verify",
                     "retention",
                     "Check the store for damage")
-                .query(
-                    "rate",
-                    "Bytes to read per second; 0 = no limit; default " + DEFAULT_RATE,
-                    "{\"type\":\"string\"}")
+                .query("rate", "Bytes to read per second; 0 = no limit; default " + DEFAULT_RATE)
                 .codedErrors()
                 .answers(LINES, "{\"type\":\"string\"}"),
             call -> {
@@ -50,13 +37,13 @@ public final class StoreEndpoints {
                       Objects.requireNonNullElse(call.query("rate"), DEFAULT_RATE));
               return Response.stream(LINES, VerificationStream.begin(store, rate));
             }),
-        new Route(
+        new SeparateEndpoint(
             rotation(Method.POST, "store_rotate_key", "Replace the store's encryption key"),
             call -> {
               store.rotateKey();
               return Response.json(store.rotation());
             }),
-        new Route(
+        new SeparateEndpoint(
             rotation(
                 Method.GET,
                 "store_key_rotation",

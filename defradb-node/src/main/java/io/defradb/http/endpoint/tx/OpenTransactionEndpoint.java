@@ -18,7 +18,7 @@ record OpenTransactionEndpoint(TransactionSessions sessions, String path, String
   @Override
   public Operation operation() {
     return Operation.open(Method.POST, path, id, "transaction", summary)
-        .query("read_only", "Whether the transaction is read-only", "{\"type\":\"boolean\"}")
+        .queryFlag("read_only", "Whether the transaction is read-only")
         .answers("{\"type\":\"object\",\"properties\":{\"id\":{\"type\":\"integer\"}}}");
   }
 

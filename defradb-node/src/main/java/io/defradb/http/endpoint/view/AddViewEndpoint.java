@@ -24,20 +24,12 @@ import org.jspecify.annotations.Nullable;
  * The HTTP endpoint {@code POST /api/v0/view}, which creates database views from a GraphQL query,
  * the types of its rows and an optional WebAssembly transform.
  */
-final class AddViewEndpoint implements Endpoint {
+record AddViewEndpoint(CollectionEditor editor, StoredViewQueries queries) implements Endpoint {
   private static final JsonShape SHAPE =
       JsonShape.of("http.addViewRequest")
           .text("Query")
           .text("SDL")
           .separate("Transform", LensShapes.LENS);
-
-  private final CollectionEditor editor;
-  private final StoredViewQueries queries;
-
-  AddViewEndpoint(CollectionEditor editor, StoredViewQueries queries) {
-    this.editor = editor;
-    this.queries = queries;
-  }
 
   @Override
   public Operation operation() {

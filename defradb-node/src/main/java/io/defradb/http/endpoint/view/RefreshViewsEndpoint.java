@@ -17,15 +17,7 @@ import io.defradb.query.RequestRunner;
  * The HTTP endpoint {@code POST /api/v0/view/refresh}, which recomputes materialized views by
  * running their queries again. A view that reads another one is computed after it.
  */
-final class RefreshViewsEndpoint implements Endpoint {
-  private final CollectionEditor editor;
-  private final RequestRunner runner;
-
-  RefreshViewsEndpoint(CollectionEditor editor, RequestRunner runner) {
-    this.editor = editor;
-    this.runner = runner;
-  }
-
+record RefreshViewsEndpoint(CollectionEditor editor, RequestRunner runner) implements Endpoint {
   @Override
   public Operation operation() {
     return Operation.guarded(
@@ -35,10 +27,10 @@ final class RefreshViewsEndpoint implements Endpoint {
             "view_refresh",
             ViewEndpoints.TAG,
             "Refresh materialized views")
-        .query("name", "Collection name", ViewEndpoints.TEXT_SCHEMA)
-        .query("version_id", "Collection version ID", ViewEndpoints.TEXT_SCHEMA)
-        .query("collection_id", "Collection ID", ViewEndpoints.TEXT_SCHEMA)
-        .query("get_inactive", "Include inactive versions", "{\"type\":\"boolean\"}");
+        .query("name", "Collection name")
+        .query("version_id", "Collection version ID")
+        .query("collection_id", "Collection ID")
+        .queryFlag("get_inactive", "Include inactive versions");
   }
 
   @Override

@@ -12,7 +12,6 @@ import java.util.List;
  */
 public final class ViewEndpoints {
   static final String TAG = "view";
-  static final String TEXT_SCHEMA = "{\"type\":\"string\"}";
 
   private ViewEndpoints() {}
 

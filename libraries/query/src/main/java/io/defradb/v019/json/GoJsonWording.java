@@ -110,7 +110,6 @@ public final class GoJsonWording implements JsonWording {
       case Simple.NUMBER -> "float64";
       case Simple.INTEGER -> "int64";
       case Simple.OBJECT -> "map[string]interface {}";
-      case JsonType.Described _ -> type(Simple.OBJECT);
     };
   }
 
