@@ -74,7 +74,7 @@ export function receive(entry: Entry, remote: Version | null, isInFlight: boolea
  * Returns the node's state with the values that the application has, where they mean the same: other
  * spellings of a time, and stand-ins. A sync must not change what a query finds.
  *
- * @param isSpelled false if an earlier release has replaced the user's times by the node's form
+ * @param isSpelled false for an older document, whose times have the node's form
  */
 export function withShownForms(
   remote: Version,

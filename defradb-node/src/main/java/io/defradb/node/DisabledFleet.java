@@ -48,17 +48,7 @@ record DisabledFleet(String reason) implements Fleet {
   }
 
   @Override
-  public Plan apply(String yaml, long expectedNumber, Principal caller) {
-    throw error();
-  }
-
-  @Override
   public Plan apply(String yaml, long expectedNumber, Principal caller, Confirmation confirmation) {
-    throw error();
-  }
-
-  @Override
-  public Invitation invite(Invitation.Request request) {
     throw error();
   }
 
@@ -79,11 +69,6 @@ record DisabledFleet(String reason) implements Fleet {
 
   @Override
   public void join(String token) {
-    throw error();
-  }
-
-  @Override
-  public void revoke(String name, boolean keepsCommits) {
     throw error();
   }
 

@@ -123,61 +123,6 @@ public record NodeConfig(
       tokenAudiences = tokenAudiences.stream().map(it -> it.toLowerCase(Locale.ROOT)).toList();
     }
 
-    /** Creates a configuration that logs queries from {@link #SLOW_QUERY} on. */
-    public Api(
-        String host,
-        int port,
-        List<String> allowedOrigins,
-        @Nullable Tls tls,
-        boolean hasConsole,
-        List<String> allowedHosts,
-        Duration queryTimeout,
-        @Nullable Path backupFolder,
-        List<String> tokenAudiences,
-        LoginSettings logins,
-        @Nullable AuditSettings audit) {
-      this(
-          host,
-          port,
-          allowedOrigins,
-          tls,
-          hasConsole,
-          allowedHosts,
-          queryTimeout,
-          backupFolder,
-          tokenAudiences,
-          logins,
-          audit,
-          SLOW_QUERY);
-    }
-
-    /**
-     * Creates a configuration that serves anonymous callers on this machine, without an audit log.
-     */
-    public Api(
-        String host,
-        int port,
-        List<String> allowedOrigins,
-        @Nullable Tls tls,
-        boolean hasConsole,
-        List<String> allowedHosts,
-        Duration queryTimeout,
-        @Nullable Path backupFolder,
-        List<String> tokenAudiences) {
-      this(
-          host,
-          port,
-          allowedOrigins,
-          tls,
-          hasConsole,
-          allowedHosts,
-          queryTimeout,
-          backupFolder,
-          tokenAudiences,
-          LoginSettings.OPTIONAL,
-          null);
-    }
-
     /** Returns a copy with other settings for logins and the audit log. */
     public Api with(LoginSettings newLogins, @Nullable AuditSettings newAudit) {
       return new Api(
@@ -195,35 +140,25 @@ public record NodeConfig(
           slowQuery);
     }
 
-    /** Creates a configuration that accepts tokens under any host name. */
-    public Api(
-        String host,
-        int port,
-        List<String> allowedOrigins,
-        @Nullable Tls tls,
-        boolean hasConsole,
-        List<String> allowedHosts,
-        Duration queryTimeout,
-        @Nullable Path backupFolder) {
-      this(
-          host,
-          port,
-          allowedOrigins,
-          tls,
-          hasConsole,
-          allowedHosts,
-          queryTimeout,
-          backupFolder,
-          List.of());
-    }
-
     /**
      * Creates a configuration with defaults: browsers use the node's own names, queries take at
      * most {@link #QUERY_TIMEOUT}, and backups may be anywhere but in the node's folder.
      */
     public Api(
         String host, int port, List<String> allowedOrigins, @Nullable Tls tls, boolean hasConsole) {
-      this(host, port, allowedOrigins, tls, hasConsole, List.of(), QUERY_TIMEOUT, null);
+      this(
+          host,
+          port,
+          allowedOrigins,
+          tls,
+          hasConsole,
+          List.of(),
+          QUERY_TIMEOUT,
+          null,
+          List.of(),
+          LoginSettings.OPTIONAL,
+          null,
+          SLOW_QUERY);
     }
   }
 
@@ -291,18 +226,10 @@ public record NodeConfig(
       KeyType defaultType,
       boolean signsWholeCommits,
       @Nullable String systemKeyring) {
-    /** Creates settings without the keyring of the operating system. */
-    public Keys(
-        @Nullable KeyringFolder keyring,
-        boolean isSigning,
-        KeyType defaultType,
-        boolean signsWholeCommits) {
-      this(keyring, isSigning, defaultType, signsWholeCommits, null);
-    }
 
     /** Creates settings with the signatures of the Go node. */
     public Keys(@Nullable KeyringFolder keyring, boolean isSigning, KeyType defaultType) {
-      this(keyring, isSigning, defaultType, false);
+      this(keyring, isSigning, defaultType, false, null);
     }
 
     boolean hasKeyring() {
@@ -356,32 +283,6 @@ public record NodeConfig(
       retryIntervals = List.copyOf(retryIntervals);
     }
 
-    /** Creates a configuration with the default topics. */
-    public Net(
-        boolean isEnabled,
-        List<String> addresses,
-        List<String> peers,
-        boolean hasPubSub,
-        boolean hasRelay,
-        boolean hasKeyExchange,
-        List<Duration> retryIntervals,
-        @Nullable Tls webSocketTls,
-        boolean hasDiscovery,
-        Reach reach) {
-      this(
-          isEnabled,
-          addresses,
-          peers,
-          hasPubSub,
-          hasRelay,
-          hasKeyExchange,
-          retryIntervals,
-          webSocketTls,
-          hasDiscovery,
-          reach,
-          Topics.DEFAULT);
-    }
-
     /** Creates a configuration without WebSocket certificate, discovery and relays. */
     public Net(
         boolean isEnabled,
@@ -401,7 +302,8 @@ public record NodeConfig(
           retryIntervals,
           null,
           false,
-          Reach.DEFAULT);
+          Reach.DEFAULT,
+          Topics.DEFAULT);
     }
   }
 
@@ -424,21 +326,10 @@ public record NodeConfig(
       boolean hasPortMapping,
       boolean isOnApi,
       @Nullable Path authorities) {
-    public static final Reach DEFAULT = new Reach(List.of(), false, true);
+    public static final Reach DEFAULT = new Reach(List.of(), false, true, false, false, null);
 
     public Reach {
       relays = List.copyOf(relays);
-    }
-
-    /** Creates settings without peers on the HTTP API, which trust the platform's certificates. */
-    public Reach(
-        List<String> relays, boolean isRelay, boolean hasHolePunching, boolean hasPortMapping) {
-      this(relays, isRelay, hasHolePunching, hasPortMapping, false, null);
-    }
-
-    /** Creates settings without port mapping. */
-    public Reach(List<String> relays, boolean isRelay, boolean hasHolePunching) {
-      this(relays, isRelay, hasHolePunching, false);
     }
   }
 
@@ -479,21 +370,13 @@ public record NodeConfig(
       NodeAccess.Scope scope,
       SourceHub sourceHub,
       boolean allowsPublicDocuments) {
-    /** Creates a configuration with the default chain. */
-    public Acp(
-        boolean isNodeEnabled,
-        String documentType,
-        @Nullable Identity identity,
-        NodeAccess.Scope scope) {
-      this(isNodeEnabled, documentType, identity, scope, SourceHub.DEFAULT, false);
-    }
 
     /**
      * Creates a configuration that protects all operations that change the node or show its
      * configuration.
      */
     public Acp(boolean isNodeEnabled, String documentType, @Nullable Identity identity) {
-      this(isNodeEnabled, documentType, identity, NodeAccess.Scope.NODE);
+      this(isNodeEnabled, documentType, identity, NodeAccess.Scope.NODE, SourceHub.DEFAULT, false);
     }
 
     /** Returns a copy that allows public documents. */

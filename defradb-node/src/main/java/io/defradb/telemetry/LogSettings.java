@@ -33,9 +33,4 @@ public record LogSettings(
   public LogSettings {
     overrides = Map.copyOf(overrides);
   }
-
-  /** Returns the default: text on standard error from level info. */
-  public static LogSettings defaults() {
-    return new LogSettings(Level.INFO, false, false, false, false, false, Map.of());
-  }
 }

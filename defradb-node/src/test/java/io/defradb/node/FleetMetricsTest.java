@@ -24,14 +24,35 @@ import org.junit.jupiter.api.Test;
 class FleetMetricsTest {
   private static final MemberReport REPORT =
       new MemberReport(
-          "0.2.0", 3, "", 40, Duration.ofSeconds(90), 5_000, 2, 700, 800, List.of(), List.of());
+          "0.2.0",
+          3,
+          "",
+          40,
+          Duration.ofSeconds(90),
+          5_000,
+          2,
+          700,
+          800,
+          List.of(),
+          List.of(),
+          MemberAccount.EMPTY);
 
   private int statusCalls;
 
   private static MemberStatus member(String name, State state, @Nullable MemberReport report) {
     Instant contact = report == null ? null : Instant.ofEpochSecond(1_000);
     return new MemberStatus(
-        name, "peer", "device", Map.of(), "main", state, "hub", contact, Instant.EPOCH, report);
+        name,
+        "peer",
+        "device",
+        Map.of(),
+        "main",
+        state,
+        "hub",
+        contact,
+        Instant.EPOCH,
+        report,
+        List.of());
   }
 
   private List<String> scrape(List<MemberStatus> members) {
@@ -72,7 +93,19 @@ class FleetMetricsTest {
   void givenMembersWithoutValidReports_whenScraped_thenThePageIsValidAndInventsNothing() {
     String version = "1\"} 1\nforged 1\n\ud800" + "x".repeat(10_000);
     var faulty =
-        new MemberReport(version, 1, "", 0, Duration.ZERO, -1, -5, -5, -5, List.of(), List.of());
+        new MemberReport(
+            version,
+            1,
+            "",
+            0,
+            Duration.ZERO,
+            -1,
+            -5,
+            -5,
+            -5,
+            List.of(),
+            List.of(),
+            MemberAccount.EMPTY);
 
     List<String> page =
         scrape(
@@ -124,7 +157,8 @@ class FleetMetricsTest {
             List.of(),
             false,
             List.of(),
-            null);
+            null,
+            100);
 
     assertThat(
             scrape(

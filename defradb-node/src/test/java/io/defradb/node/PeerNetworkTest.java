@@ -102,7 +102,8 @@ class PeerNetworkTest {
             List.of(Duration.ofSeconds(1)),
             new NodeConfig.Tls(certificate.certificateFile(), certificate.keyFile()),
             true,
-            NodeConfig.Reach.DEFAULT);
+            NodeConfig.Reach.DEFAULT,
+            NodeConfig.Topics.DEFAULT);
     PrivateKey key = PrivateKey.generate(KeyType.ED25519, random);
     try (PeerNetwork peer =
             PeerNetwork.open(PeerSettings.network(config), key, random, InstantSource.system());

@@ -244,7 +244,7 @@ final class LossCheck {
   private boolean checkBeginning(int partition) {
     long expected = batch.next(partition);
     long beginning = beginnings.getOrDefault(partition, 0L);
-    // A new table begins with the records that are left. Earlier releases stop before a marker.
+    // A new table begins with the records that are left. An older position ends before a marker.
     boolean isExcused =
         beginning <= batch.beginnings().getOrDefault(partition, 0L)
             && (expected == 0 || beginning == expected + 1);
@@ -367,7 +367,7 @@ final class LossCheck {
     if (known == null) {
       noteBeginnings();
       batch.identify(id);
-      batch.force(); // A table of an earlier release may get no further record of this topic.
+      batch.force(); // A table with an older position may get no further record of this topic.
     } else if (!known.equals(id)) {
       throw new ConnectException(
           ofTable(rules.createdAgain())

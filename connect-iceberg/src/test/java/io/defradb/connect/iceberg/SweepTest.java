@@ -224,7 +224,7 @@ class SweepTest extends LakeFixture {
     write(0, 1);
     assertThat(lake.users()).isEqualTo(ALL);
     assertThat(lake.table().currentSnapshot().summary().get("defradb.position"))
-        .as("release 0.3.0 rejects a further field")
+        .as("skips have a property of their own")
         .doesNotContain("\"skip\"");
 
     read("a", "Ann", 1);

@@ -30,21 +30,13 @@ public record LoginSettings(
     boolean allowsAnonymous,
     @Nullable String administratorKey) {
   /** Serves anonymous callers on this machine, and accepts tokens and API keys. */
-  public static final LoginSettings OPTIONAL = new LoginSettings(false, Duration.ZERO, null, null);
+  public static final LoginSettings OPTIONAL =
+      new LoginSettings(false, Duration.ZERO, null, null, List.of(), false, null);
 
   /** Throws INVALID_CONFIG if a proxy is neither an address nor a network. */
   public LoginSettings {
     trustedProxies = List.copyOf(trustedProxies);
     trustedProxies.forEach(TrustedProxies::parse);
-  }
-
-  /** Creates settings that trust no proxy. */
-  public LoginSettings(
-      boolean isRequired,
-      Duration tokenLifetimeMax,
-      @Nullable OidcSettings oidc,
-      @Nullable Path clientAuthorities) {
-    this(isRequired, tokenLifetimeMax, oidc, clientAuthorities, List.of(), false, null);
   }
 
   /** Returns whether a caller needs a login, and is restricted to its roles. */

@@ -60,7 +60,14 @@ class EvictedDocumentAccessTest {
   /** Starts a node that the owner administers, and whose documents only their policy protects. */
   private DefraNode start(String name) throws Exception {
     NodeConfig open = TestNodes.networked(root.resolve(name), List.of());
-    var acp = new NodeConfig.Acp(true, "local", OWNER.identity(), NodeAccess.Scope.NODE);
+    var acp =
+        new NodeConfig.Acp(
+            true,
+            "local",
+            OWNER.identity(),
+            NodeAccess.Scope.NODE,
+            NodeConfig.SourceHub.DEFAULT,
+            false);
     DefraNode node =
         DefraNode.start(
             new NodeConfig(

@@ -106,7 +106,10 @@ class NodeAccessTest {
   @Test
   void givenEachScope_whenAStrangerAsks_thenItSaysWhatIsClosed() throws Exception {
     for (NodeAccess.Scope scope : NodeAccess.Scope.values()) {
-      try (DefraNode node = start(new NodeConfig.Acp(true, "none", ann.identity(), scope))) {
+      try (DefraNode node =
+          start(
+              new NodeConfig.Acp(
+                  true, "none", ann.identity(), scope, NodeConfig.SourceHub.DEFAULT, false))) {
         String type = "type " + scope + " {name: String}";
         boolean isSchemaOpen =
             bob.sendRequest(node, "POST", "/api/v0/schema", type).statusCode() == 200;

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.cli.InProcessCli;
+import io.defradb.http.login.LoginSettings;
 import io.defradb.node.DefraNode;
 import io.defradb.node.NodeConfig;
 import io.defradb.node.testing.BackedUpNode;
@@ -41,7 +42,11 @@ class BackupPlacesTest {
             true,
             List.of(),
             NodeConfig.Api.QUERY_TIMEOUT,
-            backups);
+            backups,
+            List.of(),
+            LoginSettings.OPTIONAL,
+            null,
+            NodeConfig.Api.SLOW_QUERY);
     DefraNode node =
         DefraNode.start(
             new NodeConfig(

@@ -15,6 +15,7 @@ import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.embedded.sync.SyncStatus;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.fleet.Confirmation;
 import io.defradb.fleet.Invitation;
 import io.defradb.fleet.MemberStatus;
 import io.defradb.node.ApplicationNodes;
@@ -80,7 +81,9 @@ class EmbeddedFleetTest {
 
   @BeforeEach
   void start() throws IOException {
-    startHub("hub-a", null).fleet().apply(YAML, 0, Principal.ANONYMOUS);
+    startHub("hub-a", null)
+        .fleet()
+        .apply(YAML, 0, Principal.ANONYMOUS, Confirmation.REQUIRED_IF_KNOWN);
     device = EmbeddedDatabase.open(root.resolve("device"));
   }
 
@@ -103,7 +106,11 @@ class EmbeddedFleetTest {
 
   private Invitation invite(String name, String role, Duration lifetime) {
     Map<String, String> labels = role.isEmpty() ? Map.of("site", "north") : Map.of();
-    return hub().fleet().invite(new Invitation.Request(name, role, labels, 1, lifetime));
+    return hub()
+        .fleet()
+        .invite(
+            new Invitation.Request(name, role, labels, 1, lifetime, ""),
+            Confirmation.REQUIRED_IF_KNOWN);
   }
 
   private String token(String name) {
@@ -181,7 +188,8 @@ class EmbeddedFleetTest {
             YAML.replace("schema: |", "schema: |\n  type Alarm { text: String }")
                 + "  - {collection: Alarm, direction: down}\n",
             0,
-            Principal.ANONYMOUS);
+            Principal.ANONYMOUS,
+            Confirmation.REQUIRED_IF_KNOWN);
     DefraClient.connect(hub().url().toString())
         .graphql("mutation { create_Alarm(input: {text: \"fire\"}) { text } }", Map.of());
     hub().close();
@@ -274,9 +282,13 @@ class EmbeddedFleetTest {
     DefraNode second = startHub("hub-b", invite("hub-b", "hub", Duration.ofHours(1)).token());
     hubs.remove("hub-a").close();
     var request =
-        new Invitation.Request("pump", "", Map.of("site", "north"), 1, Duration.ofHours(1));
+        new Invitation.Request("pump", "", Map.of("site", "north"), 1, Duration.ofHours(1), "");
 
-    try (Sync sync = device.sync().join(second.fleet().invite(request).token()).start()) {
+    try (Sync sync =
+        device
+            .sync()
+            .join(second.fleet().invite(request, Confirmation.REQUIRED_IF_KNOWN).token())
+            .start()) {
       sync.awaitSynced(PATIENCE);
     }
 
@@ -332,7 +344,7 @@ class EmbeddedFleetTest {
     assertThatThrownBy(() -> device.sync().with(hub().peerAddresses().get(0)).push("Task").start())
         .hasMessageContaining("start the sync without peers");
 
-    hub().fleet().revoke("pump", false);
+    hub().fleet().revoke("pump", false, Confirmation.REQUIRED_IF_KNOWN);
     device.collection(Task.class).save(new Task("a", "north", "open"));
     try (Sync sync = device.sync().start()) {
       assertThatThrownBy(() -> sync.awaitSynced(PATIENCE))
@@ -411,7 +423,8 @@ class EmbeddedFleetTest {
         .apply(
             YAML.replace("collection: Task,", "collection: Task, documents: used,"),
             0,
-            Principal.ANONYMOUS);
+            Principal.ANONYMOUS,
+            Confirmation.REQUIRED_IF_KNOWN);
     Task byKey = tasks(hub()).save(new Task("a", "north", "open"));
     Task byDocId = tasks(hub()).save(new Task("b", "north", "open"));
     tasks(hub()).save(new Task("c", "south", "open"));

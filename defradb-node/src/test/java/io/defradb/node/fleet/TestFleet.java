@@ -1,6 +1,7 @@
 package io.defradb.node.fleet;
 
 import io.defradb.acp.Principal;
+import io.defradb.fleet.Confirmation;
 import io.defradb.fleet.Invitation;
 import io.defradb.node.ApplicationNodes;
 import io.defradb.node.DefraNode;
@@ -24,7 +25,7 @@ final class TestFleet implements AutoCloseable {
     this.directory = directory;
     this.hub = start("hub", null);
     try {
-      hub.fleet().apply(yaml, 0, Principal.ANONYMOUS);
+      hub.fleet().apply(yaml, 0, Principal.ANONYMOUS, Confirmation.REQUIRED_IF_KNOWN);
     } catch (RuntimeException failure) {
       hub.close();
       throw failure;
@@ -38,7 +39,9 @@ final class TestFleet implements AutoCloseable {
   /** Returns a token for one member. */
   String invite(String name, String role, Map<String, String> labels) {
     return hub.fleet()
-        .invite(new Invitation.Request(name, role, labels, 1, Duration.ofHours(1)))
+        .invite(
+            new Invitation.Request(name, role, labels, 1, Duration.ofHours(1), ""),
+            Confirmation.REQUIRED_IF_KNOWN)
         .token();
   }
 

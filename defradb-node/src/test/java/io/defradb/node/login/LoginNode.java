@@ -75,7 +75,14 @@ final class LoginNode implements AutoCloseable {
                 new NodeConfig.Tls(server, server),
                 true)
             .with(
-                new LoginSettings(true, TOKEN_LIFETIME_MAX, provider.settings(), authorityFile),
+                new LoginSettings(
+                    true,
+                    TOKEN_LIFETIME_MAX,
+                    provider.settings(),
+                    authorityFile,
+                    List.of(),
+                    false,
+                    null),
                 new AuditSettings(auditFile, level));
     var access = new NodeConfig.Acp(true, "local", ownerIdentity);
     node =

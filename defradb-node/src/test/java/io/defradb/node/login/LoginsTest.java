@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.acp.Principal;
 import io.defradb.cli.InProcessCommand;
+import io.defradb.fleet.Confirmation;
 import io.defradb.http.audit.AuditSettings;
 import io.defradb.http.login.OpenIdProvider;
 import io.defradb.identity.BearerTokens;
@@ -132,7 +133,8 @@ class LoginsTest {
               analyst: {read: [Reading]}
             """,
             0,
-            Principal.NODE);
+            Principal.NODE,
+            Confirmation.REQUIRED_IF_KNOWN);
     Caller analyst = node.login(Kind.OIDC, "ann", "analyst", "unknown");
 
     assertThat(analyst.status("GET", "/collections/Reading", "")).isEqualTo(200);

@@ -43,7 +43,8 @@ class RelayedReplicationTest {
             List.of(Duration.ofSeconds(1)),
             null,
             false,
-            reach);
+            reach,
+            NodeConfig.Topics.DEFAULT);
     DefraNode node =
         DefraNode.start(
             new NodeConfig(
@@ -68,13 +69,20 @@ class RelayedReplicationTest {
   void givenANodeThatCannotBeDialled_whenItHasARelay_thenDocumentsReachItInSeveralConnections()
       throws Exception {
     List<String> local = List.of("/ip4/127.0.0.1/tcp/0");
-    try (DefraNode relay = start("relay", local, new NodeConfig.Reach(List.of(), true, false))) {
+    try (DefraNode relay =
+        start("relay", local, new NodeConfig.Reach(List.of(), true, false, false, false, null))) {
       JsonNode at = get(relay, "info");
       String address = at.get("Addrs").get(0).asText() + "/p2p/" + at.get("ID").asText();
       try (DefraNode hidden =
-              start("hidden", List.of(), new NodeConfig.Reach(List.of(address), false, false));
+              start(
+                  "hidden",
+                  List.of(),
+                  new NodeConfig.Reach(List.of(address), false, false, false, false, null));
           DefraNode source =
-              start("source", local, new NodeConfig.Reach(List.of(), false, false))) {
+              start(
+                  "source",
+                  local,
+                  new NodeConfig.Reach(List.of(), false, false, false, false, null))) {
         await()
             .atMost(PATIENCE)
             .untilAsserted(() ->

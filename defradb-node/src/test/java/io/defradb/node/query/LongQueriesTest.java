@@ -6,6 +6,7 @@ import static io.defradb.node.testing.TestNodes.sendRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.defradb.http.login.LoginSettings;
 import io.defradb.node.DefraNode;
 import io.defradb.node.NodeConfig;
 import io.defradb.node.testing.TestNodes;
@@ -47,7 +48,18 @@ class LongQueriesTest {
             new NodeConfig(
                 root,
                 new NodeConfig.Api(
-                    "127.0.0.1", 0, List.of(), null, false, List.of(), queryTimeout, null),
+                    "127.0.0.1",
+                    0,
+                    List.of(),
+                    null,
+                    false,
+                    List.of(),
+                    queryTimeout,
+                    null,
+                    List.of(),
+                    LoginSettings.OPTIONAL,
+                    null,
+                    NodeConfig.Api.SLOW_QUERY),
                 usual.store(),
                 usual.keys(),
                 usual.net(),

@@ -157,7 +157,7 @@ final class MixedFleet implements AutoCloseable {
           other.rootDirectory(),
           other.api(),
           other.store(),
-          new NodeConfig.Keys(other.keys().keyring(), true, other.keys().defaultType(), true),
+          new NodeConfig.Keys(other.keys().keyring(), true, other.keys().defaultType(), true, null),
           other.net(),
           other.acp(),
           other.transactionRetriesMax(),

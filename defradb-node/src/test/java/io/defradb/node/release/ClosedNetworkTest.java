@@ -165,8 +165,8 @@ class ClosedNetworkTest {
   @Test
   void givenAQuietLink_whenTheProxyClosesIdleConnectionsAfterThirtySeconds_thenTheLinkStays()
       throws Exception {
-    try (var hub = new NodeProcess(NodeProgram.CURRENT, folder.resolve("hub"));
-        var device = new NodeProcess(NodeProgram.CURRENT, folder.resolve("device"));
+    try (var hub = new NodeProcess(folder.resolve("hub"));
+        var device = new NodeProcess(folder.resolve("device"));
         var nginx = nginx(hub, "proxy_read_timeout 30s; access_log closed.log;");
         var squid = squid()) {
       hub.start("--no-mdns", "--peers-on-api");
@@ -203,8 +203,8 @@ class ClosedNetworkTest {
   void givenADeviceWhoseOnlyWayOutIsAProxy_thenItJoinsAndSyncsAcrossRestartsOfBothProxies()
       throws Exception {
     try (var site = new SiteNetwork();
-        var hub = new NodeProcess(NodeProgram.CURRENT, folder.resolve("hub"));
-        var device = new NodeProcess(NodeProgram.CURRENT, folder.resolve("device"));
+        var hub = new NodeProcess(folder.resolve("hub"));
+        var device = new NodeProcess(folder.resolve("device"));
         var nginx = nginx(hub);
         var squid = squid(site)) {
       device.moveTo(site);
@@ -247,7 +247,7 @@ class ClosedNetworkTest {
 
   @Test
   void givenAProxy_thenCommandsAndClientsPassItOrNameItsRefusal() throws Exception {
-    try (var hub = new NodeProcess(NodeProgram.CURRENT, folder.resolve("hub"));
+    try (var hub = new NodeProcess(folder.resolve("hub"));
         var nginx = nginx(hub);
         var squid = squid()) {
       hub.start("--no-p2p", "--trusted-proxies", "127.0.0.1");
@@ -262,7 +262,7 @@ class ClosedNetworkTest {
 
   private String command(String password) throws IOException {
     ProcessBuilder builder =
-        NodeProgram.CURRENT.command(
+        NodeProcess.command(
             List.of(
                 "client",
                 "query",

@@ -84,7 +84,7 @@ class MqttDeviceTest {
   private void storeEachOnce(
       Path disk, Executable flush, ThrowingConsumer<NodeProcess> interruption) throws Throwable {
     try (var broker = new Mosquitto(folder.resolve("broker")).start();
-        var node = new NodeProcess(NodeProgram.CURRENT, disk.resolve("node"))) {
+        var node = new NodeProcess(disk.resolve("node"))) {
       node.start("--no-p2p", "--mqtt-file", file(broker.url()));
       awaitProblem(node, "no type Reading");
       node.addSchema(SDL);
@@ -125,7 +125,7 @@ class MqttDeviceTest {
         .isZero();
     int port = FreePorts.next();
     try (var broker = new Mosquitto(folder.resolve("broker"));
-        var node = new NodeProcess(NodeProgram.CURRENT, folder.resolve("node"))) {
+        var node = new NodeProcess(folder.resolve("node"))) {
       broker.start(
           "listener " + port + " 127.0.0.1",
           "cafile " + ca,
@@ -168,9 +168,9 @@ class MqttDeviceTest {
   void givenAFleetWithABroker_thenReadingsReachTheHubAndItsStatusShowsEachProblem()
       throws Exception {
     try (var broker = new Mosquitto(folder.resolve("broker")).start();
-        var hub = new NodeProcess(NodeProgram.CURRENT, folder.resolve("hub"));
-        var device = new NodeProcess(NodeProgram.CURRENT, folder.resolve("device"));
-        var successor = new NodeProcess(NodeProgram.CURRENT, folder.resolve("successor"))) {
+        var hub = new NodeProcess(folder.resolve("hub"));
+        var device = new NodeProcess(folder.resolve("device"));
+        var successor = new NodeProcess(folder.resolve("successor"))) {
       hub.start("--no-mdns");
       String yaml =
           """

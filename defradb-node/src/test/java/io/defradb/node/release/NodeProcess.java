@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.defradb.cli.InProcessCli;
+import io.defradb.cli.Main;
 import io.defradb.identity.Identity;
 import io.defradb.node.testing.Findings;
 import io.defradb.node.testing.Person;
@@ -27,8 +28,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node of any version in a process of its own. It keeps its folder and ports across restarts, and
- * logs to a file next to the folder. In requests, {@code '} stands for a quote.
+ * A node in a process of its own. It keeps its folder and ports across restarts, and logs to a file
+ * next to the folder. In requests, {@code '} stands for a quote.
  */
 final class NodeProcess implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -42,18 +43,27 @@ final class NodeProcess implements AutoCloseable {
   /** Further variables for the next start. */
   final Map<String, String> environment = new HashMap<>();
 
-  private NodeProgram program;
   private @Nullable Process process;
   private @Nullable Person self;
 
-  NodeProcess(NodeProgram program, Path root) {
-    this(program, root, FreePorts.next());
+  NodeProcess(Path root) {
+    this(root, FreePorts.next());
   }
 
-  NodeProcess(NodeProgram program, Path root, int peerPort) {
-    this.program = program;
+  NodeProcess(Path root, int peerPort) {
     this.root = root;
     this.peerPort = peerPort;
+  }
+
+  /** Prepares a process that runs {@code defradb} with these arguments. */
+  static ProcessBuilder command(List<String> arguments) {
+    var words = new ArrayList<String>();
+    words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    words.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx512m"));
+    words.add("--enable-native-access=ALL-UNNAMED");
+    words.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
+    words.addAll(arguments);
+    return new ProcessBuilder(words);
   }
 
   /** Lets later starts run in a network namespace. */
@@ -64,24 +74,37 @@ final class NodeProcess implements AutoCloseable {
 
   /** Starts the node, and waits until it serves requests. */
   void start(String... flags) throws IOException {
+    launch(flags);
+    awaitStarted();
+  }
+
+  /** Starts the process, and returns at once. */
+  void launch(String... flags) throws IOException {
     var words = new ArrayList<>(List.of("start", "--rootdir", root.toString(), "--url", host));
     words.addAll(List.of("--p2paddr", listenAddress(), "--no-log-color"));
     words.addAll(List.of("--replicator-retry-intervals", "1,1"));
     words.addAll(List.of(flags));
     Files.createDirectories(root);
-    Path log = root.resolveSibling(root.getFileName() + ".log");
-    ProcessBuilder builder = program.command(words).redirectErrorStream(true);
-    builder.redirectOutput(Redirect.appendTo(log.toFile()));
+    ProcessBuilder builder = command(words).redirectErrorStream(true);
+    builder.redirectOutput(Redirect.appendTo(log().toFile()));
     builder.environment().put("DEFRA_KEYRING_SECRET", TestNodes.SECRET);
     builder.environment().putAll(environment);
     builder.command().addAll(0, launcher);
-    Process started = builder.start();
-    process = started;
+    process = builder.start();
+  }
+
+  Path log() {
+    return root.resolveSibling(root.getFileName() + ".log");
+  }
+
+  /** Waits until the node serves requests. */
+  void awaitStarted() {
+    Process started = process;
     await()
         .atMost(START_WAIT)
         .ignoreExceptionsInstanceOf(IOException.class)
         .until(() -> !started.isAlive() || isHealthy());
-    assertThat(started.isAlive()).as(() -> this + " runs; its log:\n" + read(log)).isTrue();
+    assertThat(started.isAlive()).as(() -> this + " runs; its log:\n" + read(log())).isTrue();
   }
 
   private boolean isHealthy() throws IOException, InterruptedException {
@@ -100,17 +123,6 @@ final class NodeProcess implements AutoCloseable {
   void stop() throws InterruptedException {
     process.destroy();
     assertThat(process.waitFor(1, TimeUnit.MINUTES)).as("%s has stopped", this).isTrue();
-  }
-
-  /** Starts this build on the folder of the stopped node. */
-  void startUpgraded(String... flags) throws IOException {
-    startAs(NodeProgram.CURRENT, flags);
-  }
-
-  /** Starts another program on the folder of the stopped node. */
-  void startAs(NodeProgram other, String... flags) throws IOException {
-    program = other;
-    start(flags);
   }
 
   long pid() {
@@ -260,6 +272,6 @@ final class NodeProcess implements AutoCloseable {
 
   @Override
   public String toString() {
-    return root.getFileName() + " (" + program + ")";
+    return root.getFileName().toString();
   }
 }

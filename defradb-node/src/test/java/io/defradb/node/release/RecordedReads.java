@@ -29,6 +29,16 @@ record RecordedReads(Path file) {
     Files.write(file, lines);
   }
 
+  /** Returns all recorded responses as an array. */
+  JsonNode responses() throws IOException {
+    List<String> lines = Files.readAllLines(file);
+    var responses = JSON.createArrayNode();
+    for (int i = 1; i < lines.size(); i += 2) {
+      responses.add(JSON.readTree(lines.get(i)));
+    }
+    return responses;
+  }
+
   /** Asserts that the node gives the recorded responses. */
   void check(SampleStore store) throws IOException, InterruptedException {
     check(store, response -> response);

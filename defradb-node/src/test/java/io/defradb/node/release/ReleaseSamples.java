@@ -3,7 +3,7 @@ package io.defradb.node.release;
 import java.nio.file.Path;
 
 /** Names the files that {@link ReleaseSamplesMaker} has made with the program of one release. */
-record ReleaseSamples(NodeProgram release) {
+record ReleaseSamples(String release) {
   static final String PASSPHRASE = "sample passphrase";
 
   /** Returns the node of {@link SamplePeers}, which {@link StoredVersionsTest} opens, too. */

@@ -6,6 +6,7 @@ import static io.defradb.node.release.Staff.BOB;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.node.testing.TestNodes;
+import io.defradb.replication.service.PeerNetwork;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,22 +17,21 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Creates the samples of {@link ReleaseSamplesTest} with the real program of a release. Run it only
- * by name, after {@code .ci/build-releases}, and with a clock that is years behind. Everything that
- * can expire in the samples has then expired before the first test opens them.
+ * Creates the samples of {@link ReleaseSamplesTest} with this build, when it is released. Run it
+ * only by name, and with a clock that is years behind. Everything that can expire in the samples
+ * has then expired before the first test opens them.
  *
  * <pre>
  * FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 faketime -f -6y \
  *     mvn -o -pl defradb-node -am test -Dtest=ReleaseSamplesMaker \
- *     -Dsurefire.failIfNoSpecifiedTests=false -Dsample.release=RELEASE_0_4_0
+ *     -Dsurefire.failIfNoSpecifiedTests=false
  * </pre>
  */
 class ReleaseSamplesMaker {
   /** The samples store the addresses of peers, so these ports are not those of other tests. */
   private static final int FIRST_PEER_PORT = 19_471;
 
-  private final NodeProgram release = NodeProgram.valueOf(System.getProperty("sample.release"));
-  private final ReleaseSamples samples = new ReleaseSamples(release);
+  private final ReleaseSamples samples = new ReleaseSamples(PeerNetwork.VERSION);
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path folder;
@@ -46,7 +46,7 @@ class ReleaseSamplesMaker {
       peers.fill();
       backUp(node);
       var store = new SampleStore(node.host());
-      var requests = new ArrayList<>(store.fillFormat2());
+      var requests = new ArrayList<>(store.fill());
       requests.addAll(SamplePeers.READS);
       peers.fillBacklog();
       eventually(() ->
@@ -101,12 +101,13 @@ class ReleaseSamplesMaker {
   }
 
   private NodeProcess node(String name, int number) {
-    return new NodeProcess(release, folder.resolve(name), FIRST_PEER_PORT + number);
+    return new NodeProcess(folder.resolve(name), FIRST_PEER_PORT + number);
   }
 
   private void backUp(NodeProcess node) throws Exception {
     String words = "backup create backups --rootdir node --include-keys --url " + node.host();
-    ProcessBuilder command = release.command(List.of(words.split(" "))).directory(folder.toFile());
+    ProcessBuilder command =
+        NodeProcess.command(List.of(words.split(" "))).directory(folder.toFile());
     command.environment().put("DEFRA_KEYRING_SECRET", TestNodes.SECRET);
     command.environment().put("DEFRA_BACKUP_PASSPHRASE", ReleaseSamples.PASSPHRASE);
     Process process = command.redirectErrorStream(true).start();

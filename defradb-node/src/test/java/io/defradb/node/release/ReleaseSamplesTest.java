@@ -1,7 +1,5 @@
 package io.defradb.node.release;
 
-import static io.defradb.node.release.NodeProgram.CURRENT;
-import static io.defradb.node.release.NodeProgram.RELEASE_0_2_0;
 import static io.defradb.node.testing.Person.NOBODY;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +9,7 @@ import io.defradb.node.testing.TestNodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -23,15 +22,22 @@ import org.junit.jupiter.params.provider.MethodSource;
  * This build continues the peers, the fleet and the backups that a release has left, years later.
  * The nodes listen on other ports than they did then, so {@code --peers} connects them.
  */
-@Tag("long")
+@Tag("slow")
 class ReleaseSamplesTest {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path folder;
 
-  static Stream<ReleaseSamples> samples() {
-    return NodeProgram.releasesFrom(RELEASE_0_2_0).stream().map(ReleaseSamples::new);
+  static List<ReleaseSamples> samples() throws IOException {
+    try (Stream<Path> files = Files.list(SampleFiles.RELEASES)) {
+      return files
+          .filter(Files::isDirectory)
+          .sorted()
+          .map(it -> new ReleaseSamples(it.getFileName().toString()))
+          .toList();
+    }
   }
 
+  @Tag("long")
   @ParameterizedTest
   @MethodSource("samples")
   void givenTwoPeersOfARelease_whenTheyMeetAgain_thenBacklogsAndPendingCommitsAreApplied(
@@ -41,6 +47,7 @@ class ReleaseSamplesTest {
     }
   }
 
+  @Tag("long")
   @ParameterizedTest
   @MethodSource("samples")
   void givenAFleetOfARelease_whenItsCertificatesHaveExpired_thenItReconnectsAndDeliversItsBacklogs(
@@ -61,6 +68,7 @@ class ReleaseSamplesTest {
     }
   }
 
+  @Tag("long")
   @ParameterizedTest
   @MethodSource("samples")
   void givenAnIncrementalBackupOfARelease_whenRestored_thenTheNodeIsWholeAndItsPeerKnowsIt(
@@ -83,6 +91,7 @@ class ReleaseSamplesTest {
     }
   }
 
+  @Tag("long")
   @ParameterizedTest
   @MethodSource("samples")
   void givenTheLoginsOfARelease_whenItsApiKeyIsUsed_thenItsRoleApplies(ReleaseSamples samples)
@@ -132,10 +141,10 @@ class ReleaseSamplesTest {
     JsonNode verified = cli.run("backup verify backups --backup " + number).json();
     assertThat(verified.findValue("Employee").asInt()).as("documents in %s", verified).isEqualTo(2);
     cli.run("backup restore backups --rootdir node --backup " + number).ok();
-    return new NodeProcess(CURRENT, folder.resolve("node"));
+    return new NodeProcess(folder.resolve("node"));
   }
 
   private NodeProcess unpack(Path zip, String name) throws IOException {
-    return new NodeProcess(CURRENT, SampleFiles.unpack(zip, folder.resolve(name)));
+    return new NodeProcess(SampleFiles.unpack(zip, folder.resolve(name)));
   }
 }

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The content of the stored samples ({@code src/test/resources/stores}), as requests to a node of
- * any version. {@link #fill} uses every feature with stored data, and {@link #READS} read all of
- * it. In requests {@code '} stands for a quote.
+ * The content of the stored samples ({@code src/test/resources/stores}), as requests to a node.
+ * {@link #fill} uses every feature with stored data, and {@link #READS} read all of it. In requests
+ * {@code '} stands for a quote.
  *
  * @param host name and port of the node's HTTP API
  */
@@ -117,19 +117,13 @@ record SampleStore(String host) {
         : send(who, "GET", request.substring("GET ".length()), "");
   }
 
-  /** Fills a store of format 2, and returns the requests that read all of it. */
-  List<String> fillFormat2() throws IOException, InterruptedException {
+  /** Fills a store, and returns the requests that read all of it. */
+  List<String> fill() throws IOException, InterruptedException {
     new SampleRetention(this).fill();
     var requests = new ArrayList<>(READS);
     requests.addAll(SampleRetention.READS);
     String since = "/changes?since=" + newestSeq() + "&"; // earlier entries are gone
     requests.replaceAll(request -> request.replace("/changes?", since));
-    fill();
-    return requests;
-  }
-
-  /** Fills a store of any format, and returns the requests that read all of it. */
-  List<String> fill() throws IOException, InterruptedException {
     send("nobody", "POST", "/api/v0/schema", SDL);
     fillBooks();
     fillVersions();
@@ -150,7 +144,7 @@ record SampleStore(String host) {
         "{\"Info\":" + ABSENT_PEER + ",\"Collections\":[\"Ledger\"],\"Trusted\":false}");
     send("nobody", "POST", "/api/v0/p2p/collections", "[\"Author\"]");
     register("reader", 3);
-    return READS;
+    return requests;
   }
 
   private void fillBooks() throws IOException, InterruptedException {

@@ -1,50 +1,36 @@
 package io.defradb.node.release;
 
-import static io.defradb.node.release.NodeProgram.RELEASE_0_1_0;
 import static io.defradb.node.testing.Person.NOBODY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.file.FileTrees;
 import io.defradb.node.outage.LoopDisk;
-import io.defradb.node.testing.Findings;
 import io.defradb.node.testing.StoredDigests;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionFactory;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The encrypted store of a release is converted while its node is written to and interrupted. When
- * a conversion ends before enough interruptions, another one begins with a copy of the old store.
+ * An encrypted sample store of an older format is converted while its node is interrupted. When a
+ * conversion ends before enough interruptions, another one begins with a new copy of the sample.
  */
 @Tag("slow")
-@Tag("long")
-@Timeout(value = 40, unit = TimeUnit.MINUTES)
 class StoreConversionTest {
-  private static final int DOCUMENTS = 10_000;
-  private static final int BATCH = 1_000;
-  private static final int INTERRUPTIONS = 20;
-
-  /** Each interruption of a conversion comes this many writes later, so that all steps are hit. */
-  private static final int WRITES_STEP = 3;
-
+  private static final int CONVERSIONS_MAX = 20;
+  private static final String STARTED = "Providing HTTP API";
   private static final String BEGUN = "Converting the index of blocks";
   private static final String ENDED = "no longer have the former index";
 
@@ -52,32 +38,36 @@ class StoreConversionTest {
   Path folder;
 
   private Path root;
-  private JsonNode sample;
-  private long count;
 
   /** Ends a node abruptly. */
   private interface Interruption {
     void apply(NodeProcess node) throws Exception;
   }
 
-  static List<NodeProgram> releases() {
-    return List.of(RELEASE_0_1_0, NodeProgram.RELEASE_0_2_0);
-  }
-
   @ParameterizedTest
-  @MethodSource("releases")
-  void givenKillsDuringTheConversion_thenNothingIsLostAndNoFileHasADigest(NodeProgram release)
+  @ValueSource(strings = {"1-sealed", "2-sealed"})
+  void givenAKillDuringTheConversion_thenNothingIsLostAndNoFileHasADigest(String sample)
       throws Throwable {
     root = folder.resolve("node");
-    convert(release, () -> {}, NodeProcess::close);
+    convert(sample, 1, () -> {}, NodeProcess::close);
   }
 
+  @Tag("long")
+  @ParameterizedTest
+  @ValueSource(strings = {"1-sealed", "2-sealed"})
+  void givenKillsInAllSteps_thenNothingIsLostAndNoFileHasADigest(String sample) throws Throwable {
+    root = folder.resolve("node");
+    convert(sample, 10, () -> {}, NodeProcess::close);
+  }
+
+  @Tag("long")
   @Test
-  void givenPowerCutsDuringTheConversion_thenNothingIsLostAndNoFileHasADigest() throws Throwable {
+  void givenPowerCutsInAllSteps_thenNothingIsLostAndNoFileHasADigest() throws Throwable {
     try (var disk = new LoopDisk(folder)) {
       root = disk.folder().resolve("node");
       convert(
-          NodeProgram.RELEASE_0_2_0,
+          "2-sealed",
+          10,
           disk::restorePower,
           node -> {
             disk.cutPower(node.pid(), List.of());
@@ -87,101 +77,74 @@ class StoreConversionTest {
     }
   }
 
-  private void convert(NodeProgram release, Executable flush, Interruption interruption)
+  private void convert(String sample, int wanted, Executable flush, Interruption interruption)
       throws Throwable {
-    Path old = folder.resolve("old");
-    fill(release, old);
-    var digests = new StoredDigests(sample);
-    assertThat(digests.foundIn(old)).hasSizeGreaterThan(1_000);
-
+    SampleStore.lens("{}");
+    var reads = new RecordedReads(SampleFiles.STORES.resolve(sample + ".txt"));
+    var digests = new StoredDigests(reads.responses());
     int interruptions = 0;
-    int conversions = 0;
-    for (; interruptions < INTERRUPTIONS; conversions++) {
-      assertThat(conversions).as("conversions that were too quick").isLessThan(INTERRUPTIONS);
+    for (int conversions = 0; interruptions < wanted; conversions++) {
+      assertThat(conversions).as("conversions that were too quick").isLessThan(CONVERSIONS_MAX);
       FileTrees.delete(root);
-      try (Stream<Path> files = Files.walk(old)) {
-        for (Path file : files.toList()) {
-          Files.copy(file, root.resolve(old.relativize(file)), StandardCopyOption.COPY_ATTRIBUTES);
-        }
-      }
+      SampleFiles.unpack(SampleFiles.STORES.resolve(sample + ".zip"), root);
+      assertThat(digests.foundIn(root)).isNotEmpty();
       flush.execute();
-      count = DOCUMENTS;
-      try (var node = new NodeProcess(release, root)) {
-        for (int writes = 0;
-            startConverting(node) && write(node, writes, interruptions < INTERRUPTIONS);
-            writes += WRITES_STEP) {
+      try (var node = new NodeProcess(root)) {
+        boolean isConverting = startConverting(node);
+        for (int changes = 0;
+            isConverting && interruptions < wanted && awaitChanges(node, changes);
+            changes++) {
           interruption.apply(node);
-          interruptions++;
+          isConverting = startConverting(node);
+          interruptions += isConverting ? 1 : 0;
         }
-        check(node);
+        if (isConverting) {
+          poll(Duration.ofMinutes(2)).until(() -> hasLogged(node, ENDED));
+        }
+        node.awaitStarted();
+        reads.check(new SampleStore(node.host()));
+        node.create(NOBODY, "Author", "name:'Cy'");
+        node.assertIntact();
         node.stop();
       }
       assertThat(digests.foundIn(root)).isEmpty();
     }
-    System.out.printf("%d interruptions in %d conversions%n", interruptions, conversions);
-  }
-
-  private void fill(NodeProgram release, Path old) throws Exception {
-    try (var node = new NodeProcess(release, old)) {
-      node.start("--no-signing");
-      node.addSchema("type Reading {n: Int a: Int b: Int c: Int d: Int}");
-      for (int from = 0; from < DOCUMENTS; from += BATCH) {
-        String documents =
-            IntStream.range(from, from + BATCH)
-                .mapToObj("{'n':%1$d,'a':%1$d,'b':%1$d,'c':%1$d,'d':%1$d}"::formatted)
-                .collect(Collectors.joining(",", "[", "]"));
-        node.send("POST", "/collections/Reading", documents);
-      }
-      sample = node.graphql("{Reading(limit:200){n _version{cid links{cid}}}}");
-      node.stop();
-    }
   }
 
   /** Returns false if the last run has completed the conversion just before it was interrupted. */
-  private boolean startConverting(NodeProcess node) throws IOException {
-    Files.deleteIfExists(logFile());
-    node.startUpgraded("--durability", "sync");
+  private static boolean startConverting(NodeProcess node) throws IOException {
+    Files.deleteIfExists(node.log());
+    node.launch("--document-acp-type", "local");
+    poll(Duration.ofMinutes(2)).until(() -> hasLogged(node, STARTED) || hasLogged(node, BEGUN));
     try {
-      awaitLog(BEGUN, Duration.ofSeconds(20));
+      poll(Duration.ofSeconds(10)).until(() -> hasLogged(node, BEGUN));
       return true;
     } catch (ConditionTimeoutException complete) {
       return false;
     }
   }
 
-  /** Creates documents, and returns whether to interrupt. Otherwise it awaits the end. */
-  private boolean write(NodeProcess node, int writes, boolean isInterruptionWanted)
-      throws Exception {
-    for (int i = 0; i < writes; i++) {
-      node.create(NOBODY, "Reading", "n:" + count++);
+  /** Waits until the store's files have changed so often. Returns false if the conversion ends. */
+  private boolean awaitChanges(NodeProcess node, int count) throws IOException {
+    for (int i = 0; i < count; i++) {
+      List<String> before = fileSizes();
+      poll(Duration.ofMinutes(2))
+          .until(() -> hasLogged(node, ENDED) || !fileSizes().equals(before));
     }
-    if (!isInterruptionWanted) {
-      awaitLog(ENDED, Duration.ofMinutes(5));
-    }
-    return !Files.readString(logFile()).contains(ENDED);
+    return !hasLogged(node, ENDED);
   }
 
-  private void check(NodeProcess node) throws Exception {
-    assertThat(node.graphql("{_sum(Reading:{field:n})}").get("_sum").asLong())
-        .isEqualTo(count * (count - 1) / 2);
-    for (JsonNode document : sample.get("Reading")) {
-      String cid = document.at("/_version/0/cid").asText();
-      assertThat(node.graphql("{commits(cid:'" + cid + "'){cid links{cid}}}").get("commits"))
-          .isEqualTo(document.get("_version"));
+  private List<String> fileSizes() throws IOException {
+    try (Stream<Path> files = Files.list(root.resolve("data"))) {
+      return files.sorted().map(file -> file + " " + file.toFile().length()).toList();
     }
-    String host = node.host();
-    assertThat(NOBODY.sendRequest(host, host, "POST", "/api/v0/storage/verify", "").body())
-        .endsWith(Findings.NONE);
   }
 
-  private void awaitLog(String text, Duration patience) {
-    await()
-        .atMost(patience)
-        .pollInterval(Duration.ofMillis(5))
-        .until(() -> Files.readString(logFile()).contains(text));
+  private static ConditionFactory poll(Duration limit) {
+    return await().atMost(limit).pollInterval(Duration.ofMillis(1));
   }
 
-  private Path logFile() {
-    return root.resolveSibling("node.log");
+  private static boolean hasLogged(NodeProcess node, String text) throws IOException {
+    return Files.readString(node.log()).contains(text);
   }
 }

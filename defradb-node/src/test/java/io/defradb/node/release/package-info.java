@@ -1,4 +1,4 @@
-/** Tests that the API and the stores of releases keep working. */
+/** Tests with nodes as processes, and with the stored samples of all formats. */
 @NullMarked
 package io.defradb.node.release;
 

@@ -19,6 +19,7 @@ import java.net.http.HttpRequest;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -228,7 +229,10 @@ class SourceHubTest extends ChainTests {
     ChainNode node = node();
     NodeConfig open = node.config("source-hub", false, true, ChainNode.CACHE_TIME);
     NodeConfig.Api api =
-        open.api().with(new LoginSettings(true, Duration.ofHours(1), null, null), null);
+        open.api()
+            .with(
+                new LoginSettings(true, Duration.ofHours(1), null, null, List.of(), false, null),
+                null);
     var acp =
         new NodeConfig.Acp(
             true,

@@ -32,19 +32,6 @@ public record CommitClaim(
     successors = List.copyOf(successors);
   }
 
-  /** Creates a claim without successors. */
-  public CommitClaim(
-      String cid,
-      String docId,
-      List<String> heads,
-      long height,
-      @Nullable String signer,
-      Bytes block,
-      @Nullable Bytes signature,
-      List<Field> fields) {
-    this(cid, docId, heads, height, signer, block, signature, fields, List.of());
-  }
-
   /** The composite block of a later commit, and its signature block. */
   public record Successor(Bytes block, @Nullable Bytes signature) {}
 

@@ -98,7 +98,7 @@ public enum FieldKind {
 
   /**
    * Returns the kind that accepts every stored value of this kind. A Blob or a decimal from a Go
-   * node or from an earlier release can be any string.
+   * node or from an older store can be any string.
    */
   public FieldKind asStored() {
     return this == BLOB || this == DECIMAL ? STRING : this;

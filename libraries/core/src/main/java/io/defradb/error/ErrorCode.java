@@ -104,16 +104,6 @@ public enum ErrorCode {
     public boolean isRetryable() {
       return this == RETRY || this == INTERNAL;
     }
-
-    /**
-     * Returns {@link #isRetryable}.
-     *
-     * @deprecated the name of earlier versions
-     */
-    @Deprecated
-    public boolean mayPass() {
-      return isRetryable();
-    }
   }
 
   private final Category category;

@@ -57,10 +57,6 @@ public record Identity(PrivateKey privateKey, String did) {
     return stored;
   }
 
-  public PublicIdentity toPublic() {
-    return new PublicIdentity(privateKey.publicKey(), did);
-  }
-
   /** Returns the DID, never the private key. */
   @Override
   public String toString() {

@@ -30,10 +30,8 @@ public interface Keyring {
   /** Adds or replaces a key. */
   void set(String name, byte[] key);
 
-  /** Deletes a key, if it exists. This operation is optional. */
-  default void delete(String name) {
-    throw new UnsupportedOperationException("this keyring cannot delete keys");
-  }
+  /** Deletes a key, if it exists. */
+  void delete(String name);
 
   /** Returns the names of all keys, sorted. This needs no secret. */
   List<String> names();

@@ -32,7 +32,7 @@ class ReadmeTest {
     String classPath = System.getProperty("java.class.path");
     int result =
         ToolProvider.getSystemJavaCompiler()
-            .run(null, null, null, "--release", "17", "-cp", classPath, source.toString());
+            .run(null, null, null, "--release", "25", "-cp", classPath, source.toString());
     assertThat(result).isZero();
 
     for (int run = 0; run < 2; run++) {

@@ -22,57 +22,35 @@ public interface Fleet {
    *
    * @param expectedNumber the {@link Plan#number} that the caller has reviewed; 0 = any
    */
-  default Plan apply(
-      String yaml, long expectedNumber, Principal caller, Confirmation confirmation) {
-    throw new UnsupportedOperationException();
-  }
-
-  /** Applies a file, unless that is known to strand writes. */
-  Plan apply(String yaml, long expectedNumber, Principal caller);
+  Plan apply(String yaml, long expectedNumber, Principal caller, Confirmation confirmation);
 
   /**
    * Issues a token. With the name of a device, it is for that device, which keeps its data. It also
    * keeps its role or its labels if the request has none.
    */
-  default Invitation invite(Invitation.Request request, Confirmation confirmation) {
-    throw new UnsupportedOperationException();
-  }
-
-  /** Issues a token, unless redeeming it is known to strand writes. */
-  Invitation invite(Invitation.Request request);
+  Invitation invite(Invitation.Request request, Confirmation confirmation);
 
   /**
    * Changes the role and labels of a device, also of an offline one, and returns what that strands.
    */
-  default List<Stranding> change(MemberChange change, Confirmation confirmation) {
-    throw new UnsupportedOperationException();
-  }
+  List<Stranding> change(MemberChange change, Confirmation confirmation);
 
   /** Admits a device that this hub rejects because a revoked hub has signed its certificate. */
-  default void admit(String name) {
-    throw new UnsupportedOperationException();
-  }
+  void admit(String name);
 
   /**
    * Redeems a new token on a device that is a member already. The device keeps its data. Throws if
    * the hub rejects the token. If the hub cannot be reached, it throws too, and the device keeps
    * dialling it.
    */
-  default void join(String token) {
-    throw new UnsupportedOperationException();
-  }
+  void join(String token);
 
   /**
    * Excludes a member for good, and returns what that strands.
    *
    * @param keepsCommits whether other members may still deliver the commits that it has signed
    */
-  default List<Stranding> revoke(String name, boolean keepsCommits, Confirmation confirmation) {
-    throw new UnsupportedOperationException();
-  }
-
-  /** Excludes a member, unless that is known to strand writes. */
-  void revoke(String name, boolean keepsCommits);
+  List<Stranding> revoke(String name, boolean keepsCommits, Confirmation confirmation);
 
   /** Returns all members on a hub, and only this node on a device; empty outside a fleet. */
   Optional<FleetStatus> status();
@@ -84,17 +62,13 @@ public interface Fleet {
    *
    * @param ids see {@link MemberAccount#ids}
    */
-  default void acknowledge(String name, Set<String> ids) {
-    throw new UnsupportedOperationException();
-  }
+  void acknowledge(String name, Set<String> ids);
 
   /**
    * Starts to compare what the members hold: all members on a hub, and only this node on a device.
    * Throws {@code INVALID_ARGUMENT} if the request names what the fleet lacks.
    */
-  default CompletableFuture<FleetCheck> check(FleetCheck.Request request) {
-    throw new UnsupportedOperationException();
-  }
+  CompletableFuture<FleetCheck> check(FleetCheck.Request request);
 
   /** Returns the fleet's private key as one line of text. Throws if the key is offline. */
   String exportKey();

@@ -15,10 +15,6 @@ import java.util.Map;
 @PublicApi
 public record Invitation(
     String token, String role, int uses, Instant expiry, List<Stranding> strandings) {
-  /** Creates an invitation that strands nothing. */
-  public Invitation(String token, String role, int uses, Instant expiry) {
-    this(token, role, uses, expiry, List.of());
-  }
 
   /**
    * The properties of the members that join with an invitation.
@@ -39,12 +35,6 @@ public record Invitation(
     /** Copies the map. */
     public Request {
       labels = Map.copyOf(labels);
-    }
-
-    /** Creates the request for nodes that belong to no other fleet. */
-    public Request(
-        String name, String role, Map<String, String> labels, int uses, Duration lifetime) {
-      this(name, role, labels, uses, lifetime, "");
     }
   }
 

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *     changes from a device. A report has up to {@link #NEIGHBOURS_MAX}
  * @param mark {@code null} unless a device has sent the report, and has undelivered writes
  * @param roomPercent the smallest share of a size limit that is left for an outage; 100 if the
- *     member has no limit, or does not report it; 0 if a device's store has failed
+ *     member has no limit; 0 if a device's store has failed
  */
 @PublicApi
 public record MemberAccount(
@@ -56,6 +56,23 @@ public record MemberAccount(
   /** A list of so many revoked neighbours may be incomplete. */
   public static final int NEIGHBOURS_MAX = 8;
 
+  /** The account of a member that has nothing to report. */
+  public static final MemberAccount EMPTY =
+      new MemberAccount(
+          List.of(),
+          List.of(),
+          0,
+          0,
+          Duration.ZERO,
+          "",
+          List.of(),
+          0,
+          List.of(),
+          false,
+          List.of(),
+          null,
+          100);
+
   /** Copies the lists. */
   public MemberAccount {
     entries = List.copyOf(entries);
@@ -63,36 +80,6 @@ public record MemberAccount(
     hubsBehind = List.copyOf(hubsBehind);
     pending = List.copyOf(pending);
     revokedNeighbours = List.copyOf(revokedNeighbours);
-  }
-
-  /** Creates the account of a member without a size limit. */
-  public MemberAccount(
-      List<AccountEntry> entries,
-      List<Warning> warnings,
-      long omittedEntries,
-      long omittedWarnings,
-      Duration behind,
-      String source,
-      List<String> hubsBehind,
-      long acknowledgedWithheld,
-      List<PendingDocuments> pending,
-      boolean isUnchecked,
-      List<String> revokedNeighbours,
-      @Nullable ReportMark mark) {
-    this(
-        entries,
-        warnings,
-        omittedEntries,
-        omittedWarnings,
-        behind,
-        source,
-        hubsBehind,
-        acknowledgedWithheld,
-        pending,
-        isUnchecked,
-        revokedNeighbours,
-        mark,
-        100);
   }
 
   /** Returns whether an age is overdue. It counts whole seconds, as a report does. */

@@ -3,7 +3,6 @@ package io.defradb.fleet;
 import io.defradb.api.PublicApi;
 import java.time.Duration;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The figures that a member reports to its hub. All text comes from the member and is not trusted.
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *     of the account
  * @param notes what applying the description has done to existing data, and the last commits of
  *     others that were outside their filters, a sentence each
- * @param account {@code null} if the member's release cannot say what is withheld or lost
+ * @param account what is withheld or lost
  */
 @PublicApi
 public record MemberReport(
@@ -36,44 +35,16 @@ public record MemberReport(
     long receivedBytes,
     List<String> problems,
     List<String> notes,
-    @Nullable MemberAccount account) {
+    MemberAccount account) {
   /** Copies the lists. */
   public MemberReport {
     problems = List.copyOf(problems);
     notes = List.copyOf(notes);
   }
 
-  /** Creates a report without an account. */
-  public MemberReport(
-      String version,
-      long description,
-      String descriptionError,
-      long backlog,
-      Duration backlogAge,
-      long freeDiskBytes,
-      long rejectedCommits,
-      long sentBytes,
-      long receivedBytes,
-      List<String> problems,
-      List<String> notes) {
-    this(
-        version,
-        description,
-        descriptionError,
-        backlog,
-        backlogAge,
-        freeDiskBytes,
-        rejectedCommits,
-        sentBytes,
-        receivedBytes,
-        problems,
-        notes,
-        null);
-  }
-
   /** Returns whether the backlog is empty, and the member has checked what its hub lacks. */
   public boolean hasDelivered() {
-    return backlog == 0 && (account == null || !account.isUnchecked());
+    return backlog == 0 && !account.isUnchecked();
   }
 
   /** Returns a report with the same figures. */

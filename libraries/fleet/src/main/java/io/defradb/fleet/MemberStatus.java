@@ -43,7 +43,7 @@ public record MemberStatus(
     LAGGING,
     /** Nothing is overdue, withheld or lost, in either direction. */
     OK,
-    /** No fault is known, but the member cannot report one: it is a listed peer, or too old. */
+    /** No fault is known, but the member cannot report one: it is a listed peer. */
     UNKNOWN
   }
 
@@ -51,31 +51,5 @@ public record MemberStatus(
   public MemberStatus {
     labels = Map.copyOf(labels);
     findings = List.copyOf(findings);
-  }
-
-  /** Creates a status without findings. */
-  public MemberStatus(
-      String name,
-      String peerId,
-      String role,
-      Map<String, String> labels,
-      String group,
-      State state,
-      String hub,
-      @Nullable Instant lastContact,
-      @Nullable Instant certificateExpiry,
-      @Nullable MemberReport report) {
-    this(
-        name,
-        peerId,
-        role,
-        labels,
-        group,
-        state,
-        hub,
-        lastContact,
-        certificateExpiry,
-        report,
-        List.of());
   }
 }

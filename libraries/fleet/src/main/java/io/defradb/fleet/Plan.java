@@ -27,11 +27,6 @@ public record Plan(
     warnings = List.copyOf(warnings);
   }
 
-  /** Creates a plan that strands nothing. */
-  public Plan(String fleet, long number, List<String> steps) {
-    this(fleet, number, steps, List.of(), List.of());
-  }
-
   /** Returns the same plan with what it strands. */
   public Plan with(List<Stranding> found) {
     return new Plan(fleet, number, steps, found, warnings);

@@ -135,7 +135,7 @@ final class LocalDocumentAccess implements DocumentAccess {
     if (principal.did().equals(owner)) {
       if (!relationships.isReceived(target)) {
         relationships.removeAll(
-            target); // a drop leaves bans behind, and in 0.1.0 all relationships
+            target); // a drop leaves bans behind, and in store format 1 all relationships
       }
       return;
     }

@@ -1,6 +1,7 @@
 package io.defradb.schema;
 
 import io.defradb.document.Value;
+import io.defradb.schema.CollectionVersion.Policy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +19,7 @@ public record CollectionDescription(
     List<CollectionVersion.Source> sources,
     List<Field> fields,
     List<IndexDescription> indexes,
-    CollectionVersion.@Nullable Policy policy,
+    @Nullable Policy policy,
     boolean isActive,
     boolean isMaterialized,
     boolean isBranchable,
@@ -55,34 +56,12 @@ public record CollectionDescription(
       int size,
       @Nullable String deprecation) {}
 
-  // JDK 17 drops @Nullable from a compact constructor, and other modules pass null.
-  public CollectionDescription(
-      String name,
-      String versionId,
-      String collectionId,
-      List<CollectionVersion.Source> sources,
-      List<Field> fields,
-      List<IndexDescription> indexes,
-      CollectionVersion.@Nullable Policy policy,
-      boolean isActive,
-      boolean isMaterialized,
-      boolean isBranchable,
-      boolean isEmbeddedOnly,
-      List<CollectionVersion.VectorEmbedding> vectorEmbeddings,
-      DocumentIdentity identity) {
-    this.name = name;
-    this.versionId = versionId;
-    this.collectionId = collectionId;
-    this.sources = List.copyOf(sources);
-    this.fields = List.copyOf(fields);
-    this.indexes = List.copyOf(indexes);
-    this.policy = policy;
-    this.isActive = isActive;
-    this.isMaterialized = isMaterialized;
-    this.isBranchable = isBranchable;
-    this.isEmbeddedOnly = isEmbeddedOnly;
-    this.vectorEmbeddings = List.copyOf(vectorEmbeddings);
-    this.identity = identity;
+  public CollectionDescription {
+
+    sources = List.copyOf(sources);
+    fields = List.copyOf(fields);
+    indexes = List.copyOf(indexes);
+    vectorEmbeddings = List.copyOf(vectorEmbeddings);
   }
 
   public static CollectionDescription of(CollectionVersion version) {

@@ -38,9 +38,7 @@ record FieldTimes(LocalState local) {
     }
   }
 
-  /**
-   * Returns whether all writes since a message are recorded, which an older release has not done.
-   */
+  /** Returns whether all writes since a message are recorded, which an older store may not have. */
   boolean covers(Instant received) {
     return SINCE.get(local).filter(since -> since <= micros(received)).isPresent();
   }

@@ -31,9 +31,7 @@ public interface Query<T> {
    * Loads a {@link ToOne} or {@link ToMany} together with the results. A watch then also delivers
    * them when a related object has changed.
    */
-  default Query<T> include(Property<T, ?> relation) {
-    throw new UnsupportedOperationException();
-  }
+  Query<T> include(Property<T, ?> relation);
 
   /**
    * Omits the documents that are {@link #unreadable}, instead of failing. They are logged, and a

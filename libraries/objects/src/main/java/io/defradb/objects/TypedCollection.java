@@ -41,9 +41,7 @@ public interface TypedCollection<T> extends Query<T> {
    * @param read the object before the change, as another instance than {@code changed}
    * @throws StaleObjectException if the object was changed or deleted meanwhile
    */
-  default T saveIfUnchanged(T read, T changed) {
-    throw new UnsupportedOperationException();
-  }
+  T saveIfUnchanged(T read, T changed);
 
   /** Stores all objects like {@link #save}, or none. */
   List<T> saveAll(Collection<? extends T> objects);
@@ -67,10 +65,7 @@ public interface TypedCollection<T> extends Query<T> {
    * none, it first stores {@code initial}, whose counters must be 0. Every amount counts, however
    * many devices create the object.
    */
-  default void incrementOrCreate(
-      T initial, Property<T, ? extends @Nullable Number> counter, Number amount) {
-    throw new UnsupportedOperationException();
-  }
+  void incrementOrCreate(T initial, Property<T, ? extends @Nullable Number> counter, Number amount);
 
   /** Deletes the object with an ID, and returns whether it existed. */
   boolean delete(Object id);
@@ -94,12 +89,8 @@ public interface TypedCollection<T> extends Query<T> {
    * Resolves conflicts in nested objects, maps, sets and lists by a further commit, so that changes
    * of different properties and elements all stay. Other conflicts stay in the status of the sync.
    */
-  default Watch mergeConflicts() {
-    throw new UnsupportedOperationException();
-  }
+  Watch mergeConflicts();
 
   /** Resolves conflicts like {@link #mergeConflicts()}, and passes the others to a listener. */
-  default Watch mergeConflicts(Consumer<? super Conflict<T>> onUnresolved) {
-    throw new UnsupportedOperationException();
-  }
+  Watch mergeConflicts(Consumer<? super Conflict<T>> onUnresolved);
 }

@@ -24,9 +24,6 @@ import java.util.stream.Collectors;
  */
 public record CarriedTypes(ExportedTypes types, List<String> omitted) {
 
-  /** Up to this number, the versions have the form that every release reads. */
-  private static final int PLAIN_VERSIONS_MAX = 1_000;
-
   /** Describes collections with all their versions and their related collections. */
   public static CarriedTypes of(Transaction transaction, List<CollectionVersion> collections) {
     List<String> names =
@@ -35,11 +32,7 @@ public record CarriedTypes(ExportedTypes types, List<String> omitted) {
         SchemaOffer.select(
             CollectionEditor.all(transaction.catalog()), names, it -> names.contains(it.name()));
     var json = new JsonWriter().beginObject().name("Definitions");
-    if (offer.versions().size() > PLAIN_VERSIONS_MAX) {
-      offer.writeCompactDefinitions(json);
-    } else {
-      offer.writeDefinitions(json);
-    }
+    offer.writeCompactDefinitions(json);
     json.name("Policies").beginArray();
     transaction
         .access()

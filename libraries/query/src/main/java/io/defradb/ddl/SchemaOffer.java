@@ -67,7 +67,7 @@ public record SchemaOffer(List<CollectionVersion> versions, List<String> omitted
 
   /**
    * Writes the versions in the compact form. A definition lists the IDs of the inactive versions
-   * that follow it and change nothing else. Releases up to 0.3.0 ignore that list.
+   * that follow it and change nothing else.
    */
   public void writeCompactDefinitions(JsonWriter json) {
     Map<String, CollectionVersion> repeats = new HashMap<>();

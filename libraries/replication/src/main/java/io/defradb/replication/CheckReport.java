@@ -77,11 +77,6 @@ public record CheckReport(
       here = List.copyOf(here);
       there = List.copyOf(there);
     }
-
-    /** Returns this finding with another explanation. */
-    public Finding with(Kind otherKind, String otherDetail) {
-      return new Finding(otherKind, docId, lacking, here, there, otherDetail);
-    }
   }
 
   /** Says why documents were not verified. {@code detail} is a phrase for the operator. */
@@ -97,7 +92,7 @@ public record CheckReport(
       OVERDUE,
       /** A node is not connected. */
       SILENT,
-      /** A node runs a version without checks. */
+      /** No node reports this cause. It holds its ordinal. */
       OLD_VERSION,
       /** A node cannot compare documents, as a Go node. */
       UNSUPPORTED,

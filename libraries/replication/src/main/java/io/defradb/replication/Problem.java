@@ -24,8 +24,8 @@ public record Problem(
   }
 
   /**
-   * Returns whether the receiving node has erased the document. An erasure has no cause of its own,
-   * because earlier releases would take that for a failed push.
+   * Returns whether the receiving node has erased the document. An erasure is a deletion without a
+   * commit.
    */
   public boolean isErasure() {
     return cause == Notice.DELETED_AT_PEER && commit.isEmpty();

@@ -43,7 +43,7 @@ record SeenRights(LocalState local, ResourceId resource) {
     if (actors == null) {
       return List.of();
     }
-    // Earlier releases have recorded only the digest.
+    // Older records have only the digest.
     return actors.isEmpty() ? List.of(ObjectRights.EVERYONE) : actors.lines().toList();
   }
 

@@ -9,6 +9,7 @@ import io.defradb.client.DefraClient;
 import io.defradb.embedded.EmbeddedDatabase;
 import io.defradb.embedded.sync.Sync;
 import io.defradb.embedded.sync.SyncStatus;
+import io.defradb.fleet.Confirmation;
 import io.defradb.fleet.Invitation;
 import io.defradb.identity.Identity;
 import io.defradb.node.DefraNode;
@@ -107,9 +108,14 @@ class DefraAutoConfigurationTest {
   void givenAToken_thenTheApplicationJoinsTheFleetAndLaterStartsWithAnEmptyToken(
       @TempDir Path data) {
     try (DefraNode hub = DefraNode.builder().listenForPeers(LOOPBACK).start()) {
-      hub.fleet().apply("{name: lakes, schema: '" + TYPE + "'}", 0, Principal.ANONYMOUS);
-      var request = new Invitation.Request("app", "", Map.of(), 1, Duration.ofHours(1));
-      String token = hub.fleet().invite(request).token();
+      hub.fleet()
+          .apply(
+              "{name: lakes, schema: '" + TYPE + "'}",
+              0,
+              Principal.ANONYMOUS,
+              Confirmation.REQUIRED_IF_KNOWN);
+      var request = new Invitation.Request("app", "", Map.of(), 1, Duration.ofHours(1), "");
+      String token = hub.fleet().invite(request, Confirmation.REQUIRED_IF_KNOWN).token();
       for (String value : List.of(token, "")) {
         application
             .withPropertyValues("defradb.directory=" + data, "defradb.sync.join-token=" + value)

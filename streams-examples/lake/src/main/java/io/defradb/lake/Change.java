@@ -123,7 +123,7 @@ record Change(ObjectNode row, Columns columns, boolean isErasure) {
 
   /**
    * Returns the delete that a tombstone stands for, without the document's values. The tombstones
-   * of released sources name no feed, so their place in the topic decides.
+   * of older topics name no feed, so their place in the topic decides.
    */
   static Change ofTombstone(ConsumerRecord<byte[], byte[]> record, ObjectMapper json) {
     Header feed = record.headers().lastHeader("defradb.feedId");

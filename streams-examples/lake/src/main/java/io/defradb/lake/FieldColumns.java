@@ -98,7 +98,7 @@ final class FieldColumns {
     while (taken.contains(name)) { // SQL ignores case.
       name = "___" + name; // The event's own columns begin with two.
     }
-    String type = typesInFiles.get(name); // An earlier release has recorded no encodings.
+    String type = typesInFiles.get(name); // Older folders record no encodings.
     if (former == null && type != null && !Columns.canStore(type, schema)) {
       former = "the type " + type;
     }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The knowledge of the writer about a collection that the Parquet files do not have. It is stored
- * as JSON beside them. A folder of an earlier release has none.
+ * as JSON beside them. An older folder has none.
  *
  * @param topicId the broker's ID of the topic, null = not known
  * @param offsetBase added to the topic's offsets in files and positions, so that they keep growing

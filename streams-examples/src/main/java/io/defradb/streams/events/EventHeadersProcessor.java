@@ -70,8 +70,8 @@ final class EventHeadersProcessor
   }
 
   /**
-   * Returns null for the marker of a snapshot, and for a released source's tombstone that follows
-   * its event. Such a tombstone names no feed, so only the event shows whether the delete is old.
+   * Returns null for the marker of a snapshot, and for an older topic's tombstone that follows its
+   * event. Such a tombstone names no feed, so only the event shows whether the delete is old.
    */
   private @Nullable JsonNode deletion(FixedKeyRecord<JsonNode, JsonNode> record) {
     String feed = header(record, "defradb.feedId").orElse("");

@@ -46,7 +46,7 @@ final class FeedCheck {
       if (!state.feed().isEmpty()) {
         throw new IllegalStateException(question(feed));
       }
-      // The state of an earlier release names no feed. DocIDs are random, so a page is a sample.
+      // An older state names no feed. DocIDs are random, so a page is a sample.
       if (rows.page("").rows().stream().anyMatch(row -> isFormer(row, next))) {
         LOG.warn(question(feed));
       }

@@ -101,7 +101,7 @@ public final class ChangeEvents {
         : document;
   }
 
-  /** Returns false for the records of earlier releases, which mark no snapshot as repeated. */
+  /** Returns false for older records, which mark no snapshot as repeated. */
   private static boolean isFirstSnapshot(SinkRecord record, Struct source) {
     return field(source, "snapshot") instanceof String place
         && INITIAL_SNAPSHOT.contains(place)

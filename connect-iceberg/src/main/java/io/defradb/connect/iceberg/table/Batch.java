@@ -152,13 +152,6 @@ public final class Batch {
 
   /**
    * Records that the table may lack this event or earlier ones, so their snapshot sweeps nothing.
-   */
-  public void noteSkipped(Change change) {
-    noteSkipped(change, null);
-  }
-
-  /**
-   * Records a skipped event like {@link #noteSkipped(Change)}.
    *
    * @param timestamp that of the event's record. It is compared with those of snapshot markers, and
    *     the broker may have set it.

@@ -16,7 +16,7 @@ import org.apache.iceberg.data.GenericDeleteFilter;
 import org.apache.iceberg.data.Record;
 
 /**
- * Applies the equality deletes of version 0.1 and of other programs, so that a rewrite can remove
+ * Applies the equality deletes of older tables and of other programs, so that a rewrite can remove
  * them. Each delete file is read once, because it usually applies to many data files.
  */
 final class EqualityDeletes {

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param seq the greatest sequence number
  * @param skippedSeq the position of the last snapshot whose events the table may lack; 0 = none
  * @param firstOffsets the offset of the first event in each partition that has one
- * @param skip orders the snapshots at {@code skippedSeq}; null = none, or an earlier release has
- *     noted that position
+ * @param skip orders the snapshots at {@code skippedSeq}; null = none, or an older position lacks
+ *     it
  */
 record FeedSpan(
     long firstMillis,

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The writers' state of a table. It is stored as JSON in the summary of each of their snapshots, so
- * it changes together with the rows. A field that an earlier release has not written is empty.
+ * it changes together with the rows. A field that the stored JSON lacks is empty.
  *
  * @param topic the table's topic, null = not known yet
  * @param topicId the broker's ID of that topic, null = not known
@@ -67,7 +67,7 @@ record Position(
           List.of(), 0, List.of(), null, 0);
   static final String PROPERTY = "defradb.position";
 
-  /** Has the skips of the spans, because release 0.3.0 rejects further fields in a position. */
+  /** The property with the skips of the spans. */
   private static final String SKIPS = "defradb.skips";
 
   private static final int SPANS_MAX = 64;

@@ -112,7 +112,7 @@ final class Upsert {
       }
     }
     Position after = feedRule.advance(advanced, withMarkers).withSweeps(sweeps);
-    if (before.spans().isEmpty()) { // An earlier release may have written the rows.
+    if (before.spans().isEmpty()) { // The rows may be older than the first span.
       after =
           after.withSpansReaching(
               version.files().values().stream()

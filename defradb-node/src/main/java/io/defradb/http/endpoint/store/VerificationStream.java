@@ -54,7 +54,7 @@ final class VerificationStream implements StreamSource, Observer {
     }
   }
 
-  /** Has the form of a step, because earlier clients take every other line for a finding. */
+  /** Has the form of a step, because clients take every other line for a finding. */
   @Override
   public void skippedValues(String type) {
     send(

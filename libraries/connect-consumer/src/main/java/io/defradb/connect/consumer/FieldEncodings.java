@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class FieldEncodings {
   /**
    * The parameter of a document's schema in which the source lists the strings that differ from the
-   * node's, such as {@code photo=base64,mail=asterisks:8}. Released sources do not set it.
+   * node's, such as {@code photo=base64,mail=asterisks:8}. Older records lack it.
    */
   public static final String PARAMETER = "defradb.encodings";
 

@@ -5,7 +5,6 @@ import io.defradb.db.erasure.Erasures;
 import io.defradb.db.retention.Retention;
 import io.defradb.event.EventBus;
 import io.defradb.identity.Identity;
-import io.defradb.logging.Loggers;
 import io.defradb.logging.TaskFailures;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -24,22 +23,4 @@ public record SyncedDatabase(
     @Nullable Path directory,
     Retention retention,
     Erasures erasures,
-    TaskFailures taskFailures) {
-  /** Creates the parts of a database whose background tasks are not watched. */
-  public SyncedDatabase(
-      Database database,
-      EventBus events,
-      @Nullable Identity identity,
-      @Nullable Path directory,
-      Retention retention,
-      Erasures erasures) {
-    this(
-        database,
-        events,
-        identity,
-        directory,
-        retention,
-        erasures,
-        new TaskFailures(Loggers.get("db")));
-  }
-}
+    TaskFailures taskFailures) {}

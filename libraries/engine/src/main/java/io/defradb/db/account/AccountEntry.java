@@ -54,12 +54,6 @@ public record AccountEntry(
     samples = samples.stream().limit(SAMPLES_MAX).toList();
   }
 
-  /** Creates an entry without an earlier acknowledgement. */
-  public AccountEntry(
-      State state, String reason, String collection, long count, List<String> samples) {
-    this(state, reason, collection, count, samples, 0);
-  }
-
   /**
    * Returns the name by which an operator acknowledges the entry. It changes with the documents, so
    * an acknowledgement covers only what the operator has seen.
@@ -74,7 +68,7 @@ public record AccountEntry(
   public static AccountEntry of(
       Reason reason, String collection, long count, Collection<DocId> docIds) {
     List<String> samples = docIds.stream().limit(SAMPLES_MAX).map(DocId::text).toList();
-    return new AccountEntry(reason.state(), reason.label(), collection, count, samples);
+    return new AccountEntry(reason.state(), reason.label(), collection, count, samples, 0);
   }
 
   /**

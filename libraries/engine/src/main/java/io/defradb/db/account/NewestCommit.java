@@ -27,9 +27,4 @@ public record NewestCommit(
   public NewestCommit {
     ownHeads = List.copyOf(ownHeads);
   }
-
-  /** Creates a commit whose backlog has unknown heads. */
-  public NewestCommit(String reason, String collection, DocId docId, Cid cid) {
-    this(reason, collection, docId, cid, List.of());
-  }
 }

@@ -143,7 +143,7 @@ public enum Notice {
   RELAY_LIMIT(
       Severity.UNDELIVERED,
       End.REMEDY,
-      "The peer is behind a relay that ends each connection too early. Connect the nodes directly, or upgrade the peer."),
+      "The peer is behind a relay that ends each connection too early. Connect the nodes directly, or use a Java node."),
   PUSH_FAILED(
       Severity.UNDELIVERED,
       End.REMEDY,
@@ -257,7 +257,7 @@ public enum Notice {
   KEY_UNCHECKED(
       Severity.NOTE,
       End.DAY,
-      "A key was created after markers had expired, and a keeper could not be asked whether it is new. An older value can win against the write. Set a replicator to a keeper of this release, or choose write-once."),
+      "A key was created after markers had expired, and a keeper could not be asked whether it is new. An older value can win against the write. Set a replicator to a keeper that is a Java node, or choose write-once."),
   NOT_FETCHED(
       Severity.NOTE,
       End.ACKNOWLEDGEMENT,

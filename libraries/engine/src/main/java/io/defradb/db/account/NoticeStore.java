@@ -39,7 +39,7 @@ public final class NoticeStore {
   /** The key of a note begins with this, because a note and a loss can have the same label. */
   private static final String NOTE = "#";
 
-  /** The single record in which release 0.3.0 stores its warnings. */
+  /** The single record in which older stores have their warnings. */
   private static final LocalValue<Bytes> FORMER_WARNINGS =
       LocalValue.of(RecordKind.WARNINGS, Codec.BYTES);
 
@@ -272,7 +272,7 @@ public final class NoticeStore {
         .ifPresent(old -> write(key, old, docIds == null ? old.cleared() : old.minus(docIds)));
   }
 
-  /** Converts the warnings that release 0.3.0 has stored. */
+  /** Converts the warnings of that single record. */
   public void adoptFormerWarnings() {
     FORMER_WARNINGS
         .get(local)

@@ -92,7 +92,7 @@ public record StoredNotice(
         && (unnamed > 0 || named.keySet().containsAll(other.named.keySet()));
   }
 
-  /** A note is stored as acknowledged, so that earlier releases do not count it in the account. */
+  /** A note is stored as acknowledged. */
   private void write(ByteSink out) {
     out.bool(state == State.LOST).bool(isAcknowledged || note != null);
     out.varint(acknowledgedSeq).varint(unnamed).varint(named.size());
@@ -119,7 +119,7 @@ public record StoredNotice(
     return new StoredNotice(state, named, unnamed, false, 0, note);
   }
 
-  /** Reads a warning in the record of release 0.3.0, after its cause and collection. */
+  /** Reads a warning in the former single record, after its cause and collection. */
   static StoredNotice readWarning(String label, ByteSource in) {
     Instant since = time(in);
     Map<DocId, Cure> named = new LinkedHashMap<>();

@@ -24,8 +24,7 @@ public interface ErasurePeers {
    */
   record Node(String peerId, String name, String blockingReason, boolean hasLeft) {
     /** The blocking reason of a node without the protocol. */
-    public static final String NOT_CAPABLE =
-        "it is a Go node, or older than version 0.2: it keeps its copy";
+    public static final String NOT_CAPABLE = "it is a Go node: it keeps its copy";
 
     /** Returns a node outside a fleet. */
     public static Node of(String peerId, boolean isCapable) {

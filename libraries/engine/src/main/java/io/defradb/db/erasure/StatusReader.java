@@ -5,7 +5,6 @@ import io.defradb.db.erasure.ErasureStatus.Node;
 import io.defradb.db.erasure.ErasureStatus.State;
 import io.defradb.db.feed.DeliveryReport;
 import io.defradb.db.feed.FeedConsumer;
-import io.defradb.db.feed.Publications;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -235,8 +234,6 @@ final class StatusReader {
     }
     List<TopicReceipt> own =
         topics.stream().filter(topic -> topic.connector().equals(report.connector())).toList();
-    return !own.isEmpty()
-        && own.stream().allMatch(TopicReceipt::isSettled)
-        && Publications.cover(transaction.local(), report);
+    return !own.isEmpty() && own.stream().allMatch(TopicReceipt::isSettled);
   }
 }

@@ -62,10 +62,6 @@ public record Publication(
         && lowestPosition() >= earlier.lowestPosition();
   }
 
-  boolean hasPosition(int shard) {
-    return shard < erasedThrough.size() && erasedThrough.get(shard) != UNPUBLISHED;
-  }
-
   long lowestPosition() {
     return erasedThrough.stream()
         .filter(seq -> seq != UNPUBLISHED)

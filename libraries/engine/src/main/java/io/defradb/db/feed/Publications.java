@@ -37,18 +37,6 @@ public final class Publications {
         && IntStream.range(0, later.size()).allMatch(i -> later.get(i).continues(earlier.get(i)));
   }
 
-  /**
-   * Returns whether the publications account for the shards of a task. A task of an earlier release
-   * reports none, so its shards look as if they had published nothing.
-   */
-  public static boolean cover(LocalState local, DeliveryReport task) {
-    return task.shards().isEmpty()
-        || task.collections().keySet().stream()
-            .flatMap(collection -> of(local, collection).stream())
-            .filter(publication -> publication.connector().equals(task.connector()))
-            .anyMatch(publication -> task.shards().stream().anyMatch(publication::hasPosition));
-  }
-
   /** Adds a task's report to the stored record. Throws BUSY if there are too many records. */
   static void update(LocalState local, Publication report) {
     Publication stored = PUBLICATIONS.get(local, report.key()).orElse(null);

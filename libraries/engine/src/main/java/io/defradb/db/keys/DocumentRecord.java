@@ -206,11 +206,6 @@ public final class DocumentRecord {
     return lastSeq;
   }
 
-  /** Returns the local number of the schema version with which the values were last written. */
-  public int schemaVersion() {
-    return schemaVersion;
-  }
-
   public void setSchemaVersion(int number) {
     schemaVersion = number;
   }

@@ -4,7 +4,6 @@ import io.defradb.crdt.DocumentStatus;
 import io.defradb.document.ValueCbor;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -35,10 +34,6 @@ public final class RecordView {
 
   public static boolean isDeleted(byte[] record) {
     return record[DocumentRecord.STATUS_AT] == DocumentStatus.DELETED.ordinal();
-  }
-
-  public long lastSeq() {
-    return ByteBuffer.wrap(record).getLong(DocumentRecord.SEQ_AT);
   }
 
   public int schemaVersion() {

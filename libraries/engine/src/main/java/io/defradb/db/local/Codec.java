@@ -44,12 +44,6 @@ public record Codec<T>(BiConsumer<T, ByteSink> writer, Function<ByteSource, T> r
 
   public static final Codec<Cid> CID = new Codec<>((it, out) -> out.cid(it), ByteSource::cid);
 
-  /** Four bytes in big-endian order, so that keys sort as numbers do. */
-  public static final Codec<Integer> U32 =
-      new Codec<>(
-          (it, out) -> out.raw(ByteBuffer.allocate(Integer.BYTES).putInt(it).array()),
-          in -> ByteBuffer.wrap(in.raw(Integer.BYTES)).getInt());
-
   /** Eight bytes in big-endian order. */
   public static final Codec<Long> U64 =
       new Codec<>(

@@ -16,10 +16,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A lens on a type that its patch has not changed. The Go node and releases up to 0.3.0 store the
- * lens of a patch with the new version of every type that has a relation. Such a version adds no
- * field, and has the same lens as a version of another type that adds one. It is only reported,
- * because an operator can have set it on purpose.
+ * A lens on a type that its patch has not changed. Go nodes and older stores have the lens of a
+ * patch with the new version of every type that has a relation. Such a version adds no field, and
+ * has the same lens as a version of another type that adds one. It is only reported, because an
+ * operator can have set it on purpose.
  *
  * @param collection the name of the type that has the stray lens
  * @param versionId the version that has it

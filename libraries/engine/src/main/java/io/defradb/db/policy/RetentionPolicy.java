@@ -57,17 +57,7 @@ public record RetentionPolicy(
   }
 
   /** Validates the policy. Throws INVALID_ARGUMENT. */
-  // JDK 17 drops @Nullable from a compact constructor, and other modules pass null.
-  public RetentionPolicy(
-      @Nullable Duration evictAfter,
-      String filter,
-      long maxBytes,
-      int keepCommits,
-      @Nullable Duration keepFor,
-      List<String> keepers,
-      int confirmations,
-      String connector,
-      Set<Option> options) {
+  public RetentionPolicy {
     keepers = List.copyOf(keepers);
     options = Set.copyOf(options);
     require(
@@ -92,15 +82,6 @@ public record RetentionPolicy(
           connector.isEmpty() || options.contains(Option.ACCEPT_LIMITS),
           "without a keeper, only Kafka has what this node removes: queries, snapshots, backups and peers no longer get it. Choose accept-limits to agree");
     }
-    this.evictAfter = evictAfter;
-    this.filter = filter;
-    this.maxBytes = maxBytes;
-    this.keepCommits = keepCommits;
-    this.keepFor = keepFor;
-    this.keepers = keepers;
-    this.confirmations = confirmations;
-    this.connector = connector;
-    this.options = options;
   }
 
   private static boolean isAge(@Nullable Duration age) {
@@ -134,11 +115,6 @@ public record RetentionPolicy(
   /** Returns the number of keepers that must confirm. */
   public int quorum() {
     return confirmations == 0 ? keepers.size() : confirmations;
-  }
-
-  /** Calls {@link #findMismatch}. Programs of release 0.2.0 use this name. */
-  public Optional<String> misfit(CollectionVersion collection) {
-    return findMismatch(collection);
   }
 
   /** Returns why a collection cannot have this policy; empty if it can. */

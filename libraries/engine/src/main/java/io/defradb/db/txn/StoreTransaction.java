@@ -284,10 +284,6 @@ final class StoreTransaction implements Transaction {
     return written;
   }
 
-  Origin origin() {
-    return origin;
-  }
-
   CommitList ownCommits() {
     return commits;
   }

@@ -21,8 +21,9 @@ import java.util.Arrays;
 import java.util.function.BinaryOperator;
 
 /**
- * Upgrades format 2 to 3. It hides the digests of the blocks and commits that wait, and leaves the
- * rest to a conversion in the background. All other entries of format 2 stay readable.
+ * Upgrades a store to {@link FormatVersion#FRAMES}. It hides the digests of the blocks and commits
+ * that wait, and leaves the rest to a conversion in the background. All other entries of format 2
+ * stay readable.
  */
 public final class FramesStep implements FormatStep {
   private static final int BATCH_BYTES = 1 << 20;

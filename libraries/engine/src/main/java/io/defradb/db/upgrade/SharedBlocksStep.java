@@ -8,9 +8,10 @@ import io.defradb.storage.Snapshot;
 import io.defradb.storage.WriteBatch;
 
 /**
- * Upgrades format 1 to 2. The index of format 1 has only the first location of a block, which is
- * that of the dropped document if a collection was dropped, added again and synced again. The step
- * deletes such an index, so that the opening indexes the whole log.
+ * Upgrades a store to {@link FormatVersion#SHARED_BLOCKS}. The index of format 1 has only the first
+ * location of a block, which is that of the dropped document if a collection was dropped, added
+ * again and synced again. The step deletes such an index, so that the opening indexes the whole
+ * log.
  */
 final class SharedBlocksStep implements FormatStep {
   @Override

@@ -12,10 +12,11 @@ import io.defradb.storage.WriteBatch;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.IntConsumer;
+import java.util.stream.Stream;
 
 /**
  * Checks the on-disk format version of the database's key-value store, and upgrades an older store
- * step by step. See {@code docs/formats/versions.md}.
+ * step by step. {@link FormatVersion} lists the versions.
  *
  * <pre>
  * system: 'f' -> version u32be; absent in version 1
@@ -25,7 +26,7 @@ import java.util.function.IntConsumer;
  */
 public record StoreFormat(List<FormatStep> steps) {
   public static final StoreFormat CURRENT =
-      new StoreFormat(List.of(new SharedBlocksStep(), new FramesStep()));
+      new StoreFormat(Stream.of(FormatVersion.values()).skip(1).map(FormatVersion::step).toList());
 
   private static final byte[] VERSION_KEY = {'f'};
 
@@ -91,7 +92,7 @@ public record StoreFormat(List<FormatStep> steps) {
   private static int read(KeyValueStore store) {
     try (Snapshot snapshot = store.snapshot()) {
       byte[] version = snapshot.get(ColumnFamilies.SYSTEM, VERSION_KEY);
-      return version == null ? 1 : ByteBuffer.wrap(version).getInt();
+      return version == null ? FormatVersion.FIRST.number() : ByteBuffer.wrap(version).getInt();
     }
   }
 }

@@ -1,7 +1,7 @@
 /**
  * Checks the on-disk format version of the database's key-value store, and upgrades older stores.
- * The entry point is {@link io.defradb.db.upgrade.StoreFormat}. For a new format, add a {@link
- * io.defradb.db.upgrade.FormatStep} at the end of its list.
+ * The entry point is {@link io.defradb.db.upgrade.StoreFormat}. Each change of stored bytes gets a
+ * constant of {@link io.defradb.db.upgrade.FormatVersion}.
  */
 @NullMarked
 package io.defradb.db.upgrade;

@@ -30,7 +30,7 @@ public record RetentionRule(
     Map<String, String> settings) {
   private static final String CONFIRMATIONS = "confirmations";
 
-  /** Marks a number of confirmations that is only for the members of release 0.2.0. */
+  /** Marks a number of confirmations that the file does not state. */
   private static final String TWO_HUBS = "twoHubs";
 
   private static final int HUBS_NEEDED = 2;
@@ -61,7 +61,7 @@ public record RetentionRule(
     return settings.containsKey(TWO_HUBS);
   }
 
-  /** Returns whether the rule has the default of release 0.2.0. */
+  /** Returns whether the rule has no number of confirmations, as in older descriptions. */
   public boolean needsOneHubByDefault() {
     return !role.equals(Hub.ROLE) && !settings.containsKey(CONFIRMATIONS);
   }

@@ -88,9 +88,7 @@ final class DeliveryCheck {
             new HubRecord(result.instance(), result.position(), confirmed, confirmed, end)
                 .store(database, hub);
             if (!result.mayHaveErased() && !undone.candidates().isEmpty()) {
-              // A hub of release 0.3.0 never says that it has orders. Reading them erases the
-              // documents.
-              scope.after(services.awaitErasureOrders(hub), read -> undone.resolve(database));
+              undone.resolve(database);
             }
           }
           checkNext();

@@ -18,7 +18,7 @@ public final class ReportCodec {
   private static final int PROBLEMS_MAX = 8;
   private static final long AGE_SECONDS_MAX = Integer.MAX_VALUE;
 
-  /** Precedes the problems if the account has entries, for hubs that do not read accounts. */
+  /** Stored reports can have this problem, which only repeats their account. */
   private static final String UNDELIVERED =
       "writes are withheld or lost; `defradb fleet status` on the member lists them";
 
@@ -26,11 +26,6 @@ public final class ReportCodec {
 
   /** Encodes a report, with short keys because devices send it periodically. */
   public static Fields encode(MemberReport report) {
-    MemberAccount account = report.account();
-    List<String> problems = new ArrayList<>(truncate(report.problems()));
-    if (account != null && account.hasUndelivered()) {
-      problems.add(0, UNDELIVERED);
-    }
     return new Fields()
         .put("v", report.version())
         .put("d", report.description())
@@ -41,8 +36,8 @@ public final class ReportCodec {
         .put("x", report.rejectedCommits())
         .put("s", report.sentBytes())
         .put("r", report.receivedBytes())
-        .put("p", problems)
-        .put("A", account == null ? null : encode(account))
+        .put("p", truncate(report.problems()))
+        .put("A", encode(report.account()))
         .put("n", report.notes().isEmpty() ? null : truncate(report.notes()));
   }
 
@@ -62,13 +57,10 @@ public final class ReportCodec {
 
   /** Decodes a report. */
   public static MemberReport decode(Fields fields) {
-    MemberAccount account = fields.has("A") ? decode(fields.bytes("A")) : null;
     List<String> problems = new ArrayList<>(fields.list("p", String.class));
-    if (account != null) {
-      problems.remove(UNDELIVERED);
-    }
+    problems.remove(UNDELIVERED);
     return new MemberReport(
-        version(fields),
+        truncate(fields.text("v"), VERSION_LENGTH_MAX),
         Math.max(0, fields.number("d")),
         truncate(fields.text("e"), TEXT_LENGTH_MAX),
         Math.max(0, fields.number("b")),
@@ -79,15 +71,7 @@ public final class ReportCodec {
         Math.max(0, fields.number("r")),
         truncate(problems),
         truncate(fields.list("n", String.class)),
-        account);
-  }
-
-  /**
-   * Returns the member's release. Release 0.3.0 calls itself 0.2.0, which never sends an account.
-   */
-  private static String version(Fields report) {
-    String reported = truncate(report.text("v"), VERSION_LENGTH_MAX);
-    return reported.equals("0.2.0") && report.has("A") ? "0.3.0" : reported;
+        fields.has("A") ? decode(fields.bytes("A")) : MemberAccount.EMPTY);
   }
 
   private static List<String> truncate(List<String> sentences) {

@@ -20,9 +20,6 @@ import org.jspecify.annotations.Nullable;
  * @param findings see {@link MemberStatus#findings}
  */
 record Health(State state, @Nullable MemberReport report, List<String> findings) {
-  private static final String NO_ACCOUNT =
-      "its release, or that of its hub, cannot say whether writes are withheld or lost; upgrade it";
-
   /**
    * Judges a member that is neither revoked nor cloned.
    *
@@ -42,11 +39,11 @@ record Health(State state, @Nullable MemberReport report, List<String> findings)
           : new Health(State.SILENT, null, List.of());
     }
     MemberAccount account = report.account();
-    MemberReport shown = account == null ? report : shown(report, account.without(acknowledged));
+    MemberReport shown = shown(report, account.without(acknowledged));
     List<String> findings = new ArrayList<>();
     if (isConnected) {
       findings.addAll(delays);
-      if (account != null && MemberAccount.isOverdue(account.behind())) {
+      if (MemberAccount.isOverdue(account.behind())) {
         findings.add(
             "it has not received all changes of its hub for over a minute, or since its start or a change of its flows");
       }
@@ -55,9 +52,6 @@ record Health(State state, @Nullable MemberReport report, List<String> findings)
         !findings.isEmpty()
             || report.description() < Math.max(1, state.descriptionNumber())
             || MemberAccount.isOverdue(report.backlogAge());
-    if (account == null && report.description() > 0) {
-      findings.add(NO_ACCOUNT);
-    }
     State summary;
     if (!isConnected) {
       summary = State.SILENT;
@@ -66,7 +60,7 @@ record Health(State state, @Nullable MemberReport report, List<String> findings)
     } else if (isLagging) {
       summary = State.LAGGING;
     } else {
-      summary = account == null ? State.UNKNOWN : State.OK;
+      summary = State.OK;
     }
     return new Health(summary, shown, findings);
   }

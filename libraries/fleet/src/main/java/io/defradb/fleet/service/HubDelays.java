@@ -41,7 +41,7 @@ final class HubDelays {
   private void add(String sender, MemberReport report) {
     MemberAccount account = report.account();
     for (Charter.CharterHub hub : state.charter().hubs()) {
-      if (account != null && account.hubsBehind().contains(hub.peer().toString())) {
+      if (account.hubsBehind().contains(hub.peer().toString())) {
         delays.add(new Delay(sender, hub.name(), report.backlog(), account));
       }
     }

@@ -83,11 +83,6 @@ record HubOperations(FleetMember member, Duration reportWait) implements Fleet {
   }
 
   @Override
-  public Plan apply(String yaml, long expectedNumber, Principal caller) {
-    return apply(yaml, expectedNumber, caller, Confirmation.REQUIRED_IF_KNOWN);
-  }
-
-  @Override
   public Plan apply(String yaml, long expectedNumber, Principal caller, Confirmation confirmation) {
     return member.follower.exclusively(() -> {
       FleetRecords records = member.membership.records();
@@ -168,11 +163,6 @@ record HubOperations(FleetMember member, Duration reportWait) implements Fleet {
           ErrorCode.UNAVAILABLE, "this hub has not received the fleet's description yet");
     }
     return state;
-  }
-
-  @Override
-  public Invitation invite(Invitation.Request request) {
-    return invite(request, Confirmation.REQUIRED_IF_KNOWN);
   }
 
   @Override
@@ -273,11 +263,6 @@ record HubOperations(FleetMember member, Duration reportWait) implements Fleet {
     if (!FleetServices.await(result, limit) && !reportWait.isZero()) {
       throw new DefraException(ErrorCode.UNAVAILABLE, "the hub of the token has not responded yet");
     }
-  }
-
-  @Override
-  public void revoke(String name, boolean keepsCommits) {
-    revoke(name, keepsCommits, Confirmation.REQUIRED_IF_KNOWN);
   }
 
   @Override

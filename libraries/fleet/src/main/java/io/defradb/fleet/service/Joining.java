@@ -1,6 +1,7 @@
 package io.defradb.fleet.service;
 
 import io.defradb.fleet.FleetStatus;
+import io.defradb.fleet.MemberAccount;
 import io.defradb.fleet.MemberReport;
 import io.defradb.fleet.MemberStatus;
 import io.defradb.fleet.peer.HelloProtocol;
@@ -95,7 +96,8 @@ final class Joining {
             "",
             null,
             null,
-            report(PeerNetwork.VERSION, problem));
+            report(PeerNetwork.VERSION, problem),
+            List.of());
     return new FleetStatus(
         "", token.fleetId().toHex(), "", 0, false, List.of(self), hello.countRejected());
   }
@@ -103,6 +105,17 @@ final class Joining {
   /** Returns the report of a node that no hub has admitted. */
   static MemberReport report(String version, String problem) {
     return new MemberReport(
-        version, 0, "", 0, Duration.ZERO, -1, 0, 0, 0, List.of(problem), List.of());
+        version,
+        0,
+        "",
+        0,
+        Duration.ZERO,
+        -1,
+        0,
+        0,
+        0,
+        List.of(problem),
+        List.of(),
+        MemberAccount.EMPTY);
   }
 }

@@ -28,7 +28,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -329,7 +328,7 @@ final class Reporter {
         || isDue(sent, report, Duration.ofNanos(now - sentNanos))) {
       MqttIntake running = intake;
       boolean rejects =
-          Objects.requireNonNull(report.account()).entries().stream()
+          report.account().entries().stream()
               .anyMatch(it -> it.reason().equals(Notice.MQTT_REJECTED.label()));
       exchange.samples.offer(running != null && rejects ? running.samples() : List.of());
       MemberReport marked = restored.mark(report);
@@ -376,8 +375,8 @@ final class Reporter {
   }
 
   private boolean isDue(MemberReport last, MemberReport next, Duration since) {
-    MemberAccount before = Objects.requireNonNull(last.account());
-    MemberAccount now = Objects.requireNonNull(next.account());
+    MemberAccount before = last.account();
+    MemberAccount now = next.account();
     boolean hasNews =
         last.description() != next.description()
             || !last.descriptionError().equals(next.descriptionError())
@@ -397,7 +396,7 @@ final class Reporter {
 
   /** Returns the parts of an account that decide the member's state, without their counts. */
   private static List<Object> outline(MemberReport report) {
-    MemberAccount account = Objects.requireNonNull(report.account());
+    MemberAccount account = report.account();
     return List.of(
         account.entries().stream()
             .map(it -> List.of(it.reason(), it.collection(), it.acknowledgedSeq()))

@@ -57,7 +57,7 @@ final class RestoredAccount implements ReportMarks {
 
   /** Returns a report as it is to be sent. */
   synchronized MemberReport mark(MemberReport report) {
-    MemberAccount account = Objects.requireNonNull(report.account());
+    MemberAccount account = report.account();
     if (!account.hasUndelivered() && account.pending().isEmpty()) {
       return report;
     }

@@ -25,7 +25,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps in this hub's account what the last reports of revoked members had as undelivered. Its
@@ -60,7 +59,7 @@ record RevokedBacklogs(FleetMember member, FleetState state) {
    * flow has ended before the acknowledgement of its push arrived.
    */
   private List<NewestCommit> arrived(MemberReport report) {
-    ReportMark mark = Optional.ofNullable(report.account()).map(MemberAccount::mark).orElse(null);
+    ReportMark mark = report.account().mark();
     if (mark == null) {
       return List.of();
     }
@@ -74,9 +73,6 @@ record RevokedBacklogs(FleetMember member, FleetState state) {
    */
   private List<PendingDocuments> backlog(Member revoked, MemberReport report) {
     MemberAccount account = report.account();
-    if (account == null) {
-      return List.of();
-    }
     Map<String, DocId> newest = new HashMap<>();
     Optional.ofNullable(account.mark()).stream()
         .flatMap(mark -> mark.commits().stream())
@@ -103,7 +99,7 @@ record RevokedBacklogs(FleetMember member, FleetState state) {
    */
   private Predicate<PendingDocuments> goneBacklogs(
       Member revoked, MemberReport report, List<NewestCommit> arrived) {
-    ReportMark mark = Optional.ofNullable(report.account()).map(MemberAccount::mark).orElse(null);
+    ReportMark mark = report.account().mark();
     if (mark == null
         || (state.isHub(revoked.peer()) && !state.description().orElseThrow().peers().isEmpty())) {
       return part -> true;
@@ -117,38 +113,34 @@ record RevokedBacklogs(FleetMember member, FleetState state) {
   }
 
   private static void recordLoss(
-      @Nullable MemberAccount account,
+      MemberAccount account,
       List<PendingDocuments> backlog,
       long total,
       Predicate<PendingDocuments> isGone,
       List<NewestCommit> arrived,
       NoticeStore store) {
     long unnamed = total;
-    if (account != null) {
-      for (PendingDocuments part : backlog) {
-        if (isGone.test(part)) {
-          store.add(
-              Notice.REVOKED_BACKLOG, part.collection(), part.count(), List.of(part.sample()));
-        }
-        unnamed -= part.count();
+    for (PendingDocuments part : backlog) {
+      if (isGone.test(part)) {
+        store.add(Notice.REVOKED_BACKLOG, part.collection(), part.count(), List.of(part.sample()));
       }
-      for (AccountEntry entry : account.entries()) {
-        if (entry.state() == AccountEntry.State.WITHHELD) {
-          List<DocId> kept =
-              arrived.stream()
-                  .filter(it -> it.reason().equals(entry.reason()))
-                  .filter(it -> it.collection().equals(entry.collection()))
-                  .map(NewestCommit::docId)
-                  .toList();
-          List<DocId> samples =
-              entry.samples().stream().map(DocId::new).filter(it -> !kept.contains(it)).toList();
-          store.add(
-              Notice.REVOKED_BACKLOG, entry.collection(), entry.count() - kept.size(), samples);
-          unnamed -= entry.isUnconfirmed() ? entry.count() : 0;
-        }
-      }
-      unnamed = Math.max(0, unnamed) + account.acknowledgedWithheld();
+      unnamed -= part.count();
     }
+    for (AccountEntry entry : account.entries()) {
+      if (entry.state() == AccountEntry.State.WITHHELD) {
+        List<DocId> kept =
+            arrived.stream()
+                .filter(it -> it.reason().equals(entry.reason()))
+                .filter(it -> it.collection().equals(entry.collection()))
+                .map(NewestCommit::docId)
+                .toList();
+        List<DocId> samples =
+            entry.samples().stream().map(DocId::new).filter(it -> !kept.contains(it)).toList();
+        store.add(Notice.REVOKED_BACKLOG, entry.collection(), entry.count() - kept.size(), samples);
+        unnamed -= entry.isUnconfirmed() ? entry.count() : 0;
+      }
+    }
+    unnamed = Math.max(0, unnamed) + account.acknowledgedWithheld();
     store.add(Notice.REVOKED_BACKLOG, "", unnamed, List.of());
   }
 
@@ -166,8 +158,7 @@ record RevokedBacklogs(FleetMember member, FleetState state) {
           state.isRevoked(revoked.peer())
               ? member.membership.report(state, revoked.peer()).orElse(null)
               : null;
-      MemberAccount account = report == null ? null : report.account();
-      if (report != null && account != null) {
+      if (report != null) {
         Predicate<PendingDocuments> isGone = goneBacklogs(revoked, report, arrived(report));
         for (PendingDocuments part : backlog(revoked, report)) {
           if (isGone.test(part)) {
@@ -176,7 +167,7 @@ record RevokedBacklogs(FleetMember member, FleetState state) {
             arrived.add(part);
           }
         }
-        account.entries().forEach(entry -> lost.addAll(entry.samples()));
+        report.account().entries().forEach(entry -> lost.addAll(entry.samples()));
       }
     }
     member

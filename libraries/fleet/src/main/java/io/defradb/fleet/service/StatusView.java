@@ -98,7 +98,7 @@ record StatusView(
     Optional<RegisteredDevice.Contact> contact = membership.contact(state, peer);
     List<Presence> presences = membership.presences(state, peer);
     MemberReport report = contact.map(RegisteredDevice.Contact::report).orElse(null);
-    if (report != null && report.account() != null && state.isRevoked(peer)) {
+    if (report != null && state.isRevoked(peer)) {
       // Its problems could never end. The entries of its account stay until they are acknowledged.
       report = report.with(List.of(), List.of(), report.account());
     }
@@ -219,7 +219,8 @@ record StatusView(
                   hub,
                   attempt.time(),
                   null,
-                  Joining.report("", problem)));
+                  Joining.report("", problem),
+                  List.of()));
         });
   }
 

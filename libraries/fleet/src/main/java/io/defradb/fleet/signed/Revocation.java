@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param did the identity whose commits are rejected; empty if the member had none
  * @param keepsCommits whether other members may still deliver these commits
- * @param time by the clock of the revoking hub; {@code null} if release 0.2.0 has revoked
+ * @param time by the clock of the revoking hub; {@code null} in older records
  */
 public record Revocation(PeerId peer, String did, boolean keepsCommits, @Nullable Instant time) {
   private static final Comparator<Revocation> PRECEDENCE =

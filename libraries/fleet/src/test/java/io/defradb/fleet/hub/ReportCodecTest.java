@@ -10,10 +10,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
-/** Reports between releases with and without accounts. */
+/** Reports arrive with their accounts, and within their bounds. */
 class ReportCodecTest {
   private static final AccountEntry ENTRY =
       new AccountEntry(AccountEntry.State.LOST, "newer_reason", "Part", 7, List.of("bae-1"), 12);
@@ -32,7 +30,8 @@ class ReportCodecTest {
             List.of(),
             false,
             List.of(),
-            null);
+            null,
+            100);
     return new MemberReport(
         "1", 1, "", 0, Duration.ZERO, -1, 0, 0, 0, problems, List.of(), account);
   }
@@ -42,37 +41,25 @@ class ReportCodecTest {
   }
 
   @Test
-  void givenAnEntry_thenAHubGetsItWithItsIdAndAnOlderHubGetsAProblem() {
+  void givenAnEntry_thenAHubGetsItWithItsId() {
     MemberReport report = report(List.of(), List.of(ENTRY));
 
     assertThat(transfer(report)).isEqualTo(report);
-    assertThat(ReportCodec.encode(report).list("p", String.class))
-        .singleElement()
-        .asString()
-        .contains("withheld or lost");
   }
 
   @Test
-  void givenNothingToReport_thenTheAccountCostsThreeBytesAndDiffersFromNone() {
-    var old = new MemberReport("1", 1, "", 0, Duration.ZERO, -1, 0, 0, 0, List.of(), List.of());
-    MemberReport report = report(List.of(), List.of());
-
-    assertThat(transfer(old).account()).isNull();
-    assertThat(transfer(report).account()).isNotNull();
-    assertThat(ReportCodec.encode(report).encode().length())
-        .isEqualTo(ReportCodec.encode(old).encode().length() + 3);
+  void givenNothingToReport_thenTheAccountHasNoBytes() {
+    assertThat(ReportCodec.encode(MemberAccount.EMPTY).length()).isZero();
+    assertThat(transfer(report(List.of(), List.of())).account()).isEqualTo(MemberAccount.EMPTY);
   }
 
-  @ParameterizedTest
-  @CsvSource({"0.2.0,false,0.2.0", "0.2.0,true,0.3.0", "0.4.0,true,0.4.0", "0.4.0,false,0.4.0"})
-  void givenAReportedVersion_whenDecoded_thenTheAccountTellsReleasesWithOneNumberApart(
-      String reported, boolean hasAccount, String release) {
-    MemberAccount account = hasAccount ? report(List.of(), List.of()).account() : null;
-    var report =
-        new MemberReport(
-            reported, 1, "", 0, Duration.ZERO, -1, 0, 0, 0, List.of(), List.of(), account);
+  @Test
+  void givenAProblemThatRepeatsTheAccount_whenDecoded_thenOnlyTheAccountHasIt() {
+    String repeated =
+        "writes are withheld or lost; `defradb fleet status` on the member lists them";
 
-    assertThat(transfer(report).version()).isEqualTo(release);
+    assertThat(transfer(report(List.of(repeated), List.of(ENTRY))))
+        .isEqualTo(report(List.of(), List.of(ENTRY)));
   }
 
   @Test

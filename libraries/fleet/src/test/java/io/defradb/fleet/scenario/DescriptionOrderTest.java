@@ -8,6 +8,7 @@ import io.defradb.acp.Principal;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.fleet.Confirmation;
 import io.defradb.fleet.FleetCheck;
+import io.defradb.fleet.MemberAccount;
 import io.defradb.fleet.MemberReport;
 import io.defradb.fleet.MemberStatus;
 import io.defradb.fleet.MemberStatus.State;
@@ -284,7 +285,8 @@ class DescriptionOrderTest {
         pump.id(),
         "hub-a",
         find(hub, "hub-a").orElseThrow().lastContact(),
-        new MemberReport("", 900, "", 0, Duration.ZERO, -1, 0, 0, 0, List.of(), List.of()));
+        new MemberReport(
+            "", 900, "", 0, Duration.ZERO, -1, 0, 0, 0, List.of(), List.of(), MemberAccount.EMPTY));
     registry.save();
     hub.kill();
     hub.start();

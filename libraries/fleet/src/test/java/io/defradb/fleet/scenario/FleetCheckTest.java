@@ -621,10 +621,7 @@ class FleetCheckTest {
     join("silent", "north").kill();
     join("revoked", "north");
     hub.fleet().revoke("revoked", true, Confirmation.GIVEN);
-    SimulatedMember earlier = join("earlier", "south");
-    earlier.kill();
-    earlier.removeChecks();
-    earlier.start();
+    join("elsewhere", "south");
     fleet.run(Duration.ofMinutes(3));
 
     FleetCheck check = check();
@@ -636,7 +633,7 @@ class FleetCheckTest {
             it -> it.report().unverified().stream().map(Unverified::cause).toList())
         .containsExactly(
             tuple("current", List.of()),
-            tuple("earlier", List.of(Cause.OLD_VERSION)),
+            tuple("elsewhere", List.of()),
             tuple("go", List.of(Cause.UNSUPPORTED)),
             tuple("hub-a", List.of(Cause.SILENT)),
             tuple("silent", List.of(Cause.SILENT)));
@@ -644,7 +641,7 @@ class FleetCheckTest {
             check(hub, new Request(List.of(), Map.of("site", "south"), List.of(NOTE), false, 1))
                 .comparisons())
         .extracting(Comparison::member)
-        .containsExactly("earlier");
+        .containsExactly("elsewhere");
     assertThatThrownBy(
             () -> hub.fleet().check(new Request(List.of("nobody"), Map.of(), List.of(), false, 1)))
         .hasMessageContaining("no such member");

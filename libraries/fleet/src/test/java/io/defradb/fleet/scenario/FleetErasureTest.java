@@ -228,7 +228,7 @@ class FleetErasureTest {
   @Test
   void givenAnOfflineAndARevokedDevice_thenTheStatusNamesBothUntilOneReturns() {
     fleet.join("stolen", "", Map.of("site", "north"));
-    hub.fleet().revoke("stolen", false);
+    hub.fleet().revoke("stolen", false, Confirmation.REQUIRED_IF_KNOWN);
     north.replica().update("Customer", ann, "{\"visits\":1}");
     north.kill();
     fleet.run(Duration.ofMinutes(3));
@@ -272,7 +272,7 @@ class FleetErasureTest {
   void givenDevicesOfAnotherSiteThatAreOfflineOrRevoked_thenTheOrderDoesNotWaitForThem() {
     fleet.join("south", "", Map.of("site", "south")).kill();
     fleet.join("west", "", Map.of("site", "west")).kill();
-    hub.fleet().revoke("west", true);
+    hub.fleet().revoke("west", true, Confirmation.REQUIRED_IF_KNOWN);
 
     String order = erase(hub);
 
@@ -335,7 +335,7 @@ class FleetErasureTest {
   @Test
   void givenAReplacedDevice_thenOnlyItsOwnDocumentsWaitForItUntilItIsForgotten() {
     north.kill();
-    hub.fleet().revoke("north", true);
+    hub.fleet().revoke("north", true, Confirmation.REQUIRED_IF_KNOWN);
     SimulatedMember next =
         fleet.start("next", SimulatedFleet.invite(hub, "north", "", Map.of("site", "north")));
     fleet.await("it has joined", () -> next.joined().isDone());
@@ -385,9 +385,9 @@ class FleetErasureTest {
   @Test
   void givenARevokedHub_thenItIsNamedUntilItIsForgotten() {
     fleet.join("west", "", Map.of("site", "west")).kill();
-    hub.fleet().revoke("west", true);
+    hub.fleet().revoke("west", true, Confirmation.REQUIRED_IF_KNOWN);
     otherHub.kill();
-    hub.fleet().revoke("hub-b", true);
+    hub.fleet().revoke("hub-b", true, Confirmation.REQUIRED_IF_KNOWN);
 
     String order = erase(hub);
     fleet.run(Duration.ofMinutes(2));
@@ -410,14 +410,14 @@ class FleetErasureTest {
     DocId bob = createBob(north);
     fleet.await("it has both", () -> count(stolen) == 2);
     stolen.kill();
-    otherHub.fleet().revoke("stolen", true);
+    otherHub.fleet().revoke("stolen", true, Confirmation.REQUIRED_IF_KNOWN);
     fleet.run(Duration.ofSeconds(20));
     otherHub.kill();
     hub.start();
     fleet.await("the device has delivered the document", () -> count(hub) == 2);
     String order = erase(hub, bob);
 
-    hub.fleet().revoke("hub-b", true);
+    hub.fleet().revoke("hub-b", true, Confirmation.REQUIRED_IF_KNOWN);
 
     assertThat(hub.erasures().status(order).nodes())
         .extracting(ErasureStatus.Node::name)
@@ -429,13 +429,13 @@ class FleetErasureTest {
     SimulatedMember stolen = fleet.join("stolen", "", Map.of("site", "north"));
     fleet.run(Duration.ofSeconds(20));
     stolen.kill();
-    hub.fleet().revoke("stolen", true);
+    hub.fleet().revoke("stolen", true, Confirmation.REQUIRED_IF_KNOWN);
     List.of(hub, otherHub).forEach(SimulatedMember::kill);
     hub.start();
     DocId bob = createBob(north); // hub-b may have passed it on before it knew of the revocation
     fleet.await("the device has delivered the document", () -> count(hub) == 2);
     north.kill();
-    hub.fleet().revoke("hub-b", true);
+    hub.fleet().revoke("hub-b", true, Confirmation.REQUIRED_IF_KNOWN);
     var loss = new FleetStore.Change(FleetStore.Table.REVOCATION, otherHub.id().bytes(), null);
     new FleetStore(hub.replica().database()).write(List.of(loss));
     hub.kill();
@@ -515,14 +515,15 @@ class FleetErasureTest {
     stranger.kill();
     fleet.run(Duration.ofSeconds(20));
     List.of(north, neighbour).forEach(SimulatedMember::kill);
-    List.of("neighbour", "stranger").forEach(name -> hub.fleet().revoke(name, true));
+    List.of("neighbour", "stranger")
+        .forEach(name -> hub.fleet().revoke(name, true, Confirmation.REQUIRED_IF_KNOWN));
     fleet.run(Duration.ofSeconds(20));
     DocId bob = shareBobWhileTheHubsAreDown(neighbour);
     fleet.run(Duration.ofSeconds(20));
     north.kill();
 
     String order = erase(hub, bob);
-    hub.fleet().revoke("north", true);
+    hub.fleet().revoke("north", true, Confirmation.REQUIRED_IF_KNOWN);
     fleet.run(Duration.ofSeconds(20));
 
     assertNamed(order, "north", "neighbour");
@@ -537,7 +538,7 @@ class FleetErasureTest {
     DocId badge = createBadge(otherHub, "Ann");
     otherHub.kill();
     hub.start();
-    hub.fleet().revoke("hub-b", true);
+    hub.fleet().revoke("hub-b", true, Confirmation.REQUIRED_IF_KNOWN);
     createBadge(isAtHub ? hub : fleet.join("late", "", Map.of("site", "north")), "Ann");
     fleet.await("the hub has it", () -> hub.replica().state().get("Badge").size() == 1);
 
@@ -556,11 +557,11 @@ class FleetErasureTest {
     north.kill();
     List.of(hub, otherHub).forEach(SimulatedMember::start);
     if (!isOrderFirst) {
-      hub.fleet().revoke("north", true);
+      hub.fleet().revoke("north", true, Confirmation.REQUIRED_IF_KNOWN);
     }
     createBadge(hub, "Bob");
     String order = eraseBadge(badge);
-    hub.fleet().revoke("north", true);
+    hub.fleet().revoke("north", true, Confirmation.REQUIRED_IF_KNOWN);
     fleet.run(Duration.ofSeconds(20));
 
     assertNamed(order, "north");
@@ -593,7 +594,7 @@ class FleetErasureTest {
   @Test
   void givenATruncation_whenADocumentIsCreatedAgain_thenItsEarlierHolderIsNamed() {
     north.kill();
-    hub.fleet().revoke("north", true);
+    hub.fleet().revoke("north", true, Confirmation.REQUIRED_IF_KNOWN);
     otherHub.kill();
     hub.retention().truncate("Customer", Principal.NODE, true);
     assertThat(createAnn(hub)).isEqualTo(ann);
@@ -606,7 +607,7 @@ class FleetErasureTest {
   @Test
   void givenADrop_whenADocumentIsCreatedAgain_thenItsEarlierHolderIsNamed() {
     north.kill();
-    hub.fleet().revoke("north", true);
+    hub.fleet().revoke("north", true, Confirmation.REQUIRED_IF_KNOWN);
     otherHub.kill();
     fleet.run(Duration.ofSeconds(20));
     RemovalAtHubTest.drop(hub, "Customer");
@@ -629,7 +630,7 @@ class FleetErasureTest {
     DocId bob = createBob(north);
     fleet.await("it has both", () -> count(stolen) == 2);
     stolen.kill();
-    hub.fleet().revoke("stolen", true);
+    hub.fleet().revoke("stolen", true, Confirmation.REQUIRED_IF_KNOWN);
     fleet.run(Duration.ofSeconds(20));
     hub.kill();
     hub.disk().restore(copy);
@@ -651,7 +652,7 @@ class FleetErasureTest {
     hub.replica().update("Customer", ann, "{\"site\":\"south\"}");
     fleet.await("it has moved", () -> count(stolen) == 1);
     stolen.kill();
-    hub.fleet().revoke("stolen", true);
+    hub.fleet().revoke("stolen", true, Confirmation.REQUIRED_IF_KNOWN);
     String order = erase(hub);
     north.start();
     fleet.await("the device has obeyed", () -> count(north) == 0);
@@ -716,7 +717,8 @@ class FleetErasureTest {
   void givenAnErasedDocument_whenItIsErasedAgain_thenTheOrderNamesTheSameNodes() {
     fleet.join("stolen", "", Map.of("site", "north")).kill();
     fleet.join("south", "", Map.of("site", "south")).kill();
-    List.of("stolen", "south").forEach(name -> hub.fleet().revoke(name, true));
+    List.of("stolen", "south")
+        .forEach(name -> hub.fleet().revoke(name, true, Confirmation.REQUIRED_IF_KNOWN));
     erase(hub);
     fleet.run(Duration.ofSeconds(20));
 
@@ -762,7 +764,7 @@ class FleetErasureTest {
     fleet.await("the device has obeyed", () -> count(north) == 0);
     List.of(otherHub, north).forEach(SimulatedMember::kill);
     hub.start();
-    hub.fleet().revoke("hub-b", keepsCommits);
+    hub.fleet().revoke("hub-b", keepsCommits, Confirmation.REQUIRED_IF_KNOWN);
 
     north.start();
     fleet.run(Duration.ofMinutes(2));

@@ -16,6 +16,7 @@ import io.defradb.acp.Principal;
 import io.defradb.acp.StaffPolicy;
 import io.defradb.document.DocId;
 import io.defradb.document.Value;
+import io.defradb.fleet.Confirmation;
 import io.defradb.fleet.FleetCheck;
 import io.defradb.fleet.testing.SimulatedFleet;
 import io.defradb.fleet.testing.SimulatedMember;
@@ -188,7 +189,7 @@ class FleetFieldsTest {
     office.kill();
     kiosk.kill();
     fleet.hub.start();
-    fleet.hub.fleet().revoke("hub-b", true);
+    fleet.hub.fleet().revoke("hub-b", true, Confirmation.REQUIRED_IF_KNOWN);
     kiosk.start();
 
     fleet.await("the hub has it", () -> shown(fleet.hub, "name").contains("Bob"));

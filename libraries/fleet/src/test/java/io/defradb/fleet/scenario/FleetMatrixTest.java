@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.defradb.acp.Principal;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.document.DocId;
+import io.defradb.fleet.Confirmation;
 import io.defradb.fleet.MemberStatus.State;
 import io.defradb.fleet.peer.HelloProtocol;
 import io.defradb.fleet.peer.RecordExchange;
@@ -93,9 +94,9 @@ class FleetMatrixTest {
         peer.leaveFleet();
         peer.useKeyOf(fleet.node("stranger"));
       }
-      case REVOKED -> fleet.hub.fleet().revoke("peer", false);
+      case REVOKED -> fleet.hub.fleet().revoke("peer", false, Confirmation.REQUIRED_IF_KNOWN);
       case REVOKED_WITHOUT_CERTIFICATE -> {
-        fleet.hub.fleet().revoke("peer", false);
+        fleet.hub.fleet().revoke("peer", false, Confirmation.REQUIRED_IF_KNOWN);
         peer.leaveFleet();
       }
       case EXPIRED -> List.of(fleet.hub, home, peer).forEach(FleetMatrixTest::passAHundredDays);
@@ -274,7 +275,7 @@ class FleetMatrixTest {
     plant.run(Duration.ofSeconds(10));
     hub.replica().update("Note", inherited, "{\"text\":\"secret of the hub\"}");
     old.kill();
-    hub.fleet().revoke("pump", true);
+    hub.fleet().revoke("pump", true, Confirmation.REQUIRED_IF_KNOWN);
     SimulatedMember peer =
         plant.start("new", SimulatedFleet.invite(hub, "pump", "", Map.of("site", "south")));
     plant.await(
@@ -308,7 +309,7 @@ class FleetMatrixTest {
     for (String name : List.of("neighbour", "stolen")) {
       fleet.network.part("hub-a", name);
     }
-    fleet.hub.fleet().revoke("stolen", false);
+    fleet.hub.fleet().revoke("stolen", false, Confirmation.REQUIRED_IF_KNOWN);
     stolen.replication().setReplicator(neighbour.asTarget(false));
     write(stolen, "forged", EncryptionChoice.NONE);
     fleet.await("the neighbour has the note", () -> notes(neighbour).contains("forged"));

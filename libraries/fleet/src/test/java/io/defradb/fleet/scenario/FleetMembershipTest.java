@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.document.DocId;
+import io.defradb.fleet.Confirmation;
 import io.defradb.fleet.Invitation;
 import io.defradb.fleet.MemberStatus;
 import io.defradb.fleet.MemberStatus.State;
@@ -96,7 +97,11 @@ class FleetMembershipTest {
   @Test
   void givenATokenWithTwoUses_whenAThirdNodeTriesItAfterARestartOfTheHub_thenItIsRejected() {
     String token =
-        hub.fleet().invite(new Invitation.Request("", "", NORTH, 2, Duration.ofHours(1))).token();
+        hub.fleet()
+            .invite(
+                new Invitation.Request("", "", NORTH, 2, Duration.ofHours(1), ""),
+                Confirmation.REQUIRED_IF_KNOWN)
+            .token();
     SimulatedMember first = fleet.start("first", token);
     SimulatedMember second = fleet.start("second", token);
     fleet.await("both have joined", () -> first.joined().isDone() && second.joined().isDone());
@@ -112,7 +117,11 @@ class FleetMembershipTest {
   @Test
   void givenAnExpiredOrDamagedOrForeignToken_whenJoining_thenTheErrorNamesTheCause() {
     String token =
-        hub.fleet().invite(new Invitation.Request("", "", NORTH, 1, Duration.ofMinutes(1))).token();
+        hub.fleet()
+            .invite(
+                new Invitation.Request("", "", NORTH, 1, Duration.ofMinutes(1), ""),
+                Confirmation.REQUIRED_IF_KNOWN)
+            .token();
     fleet.run(Duration.ofMinutes(2));
     assertThat(rejection(fleet.start("late", token))).contains("the token has expired");
     assertThatThrownBy(() -> fleet.start("cut", token.substring(0, token.length() - 3)))
@@ -153,7 +162,7 @@ class FleetMembershipTest {
     neighbour.kill();
     stolen.kill();
     SimulatedDisk.Copy unaware = stolen.disk().copy();
-    hub.fleet().revoke("stolen", false);
+    hub.fleet().revoke("stolen", false, Confirmation.REQUIRED_IF_KNOWN);
     stolen.start();
     fleet.awaitState(stolen, "stolen", State.REVOKED);
     hub.kill();
@@ -174,7 +183,7 @@ class FleetMembershipTest {
   @Test
   void givenARevokedDevice_whenItsKeysAreUsedWithANewToken_thenItStaysOutAndItsNameIsFree() {
     SimulatedMember stolen = fleet.join("north", "", NORTH);
-    hub.fleet().revoke("north", false);
+    hub.fleet().revoke("north", false, Confirmation.REQUIRED_IF_KNOWN);
     SimulatedMember wiped = fleet.node("wiped");
     wiped.useKeyOf(stolen);
     wiped.useFleet(invite(hub, "", "", NORTH));
@@ -279,7 +288,7 @@ class FleetMembershipTest {
     assertThat(hub.fleet().status().orElseThrow().hasKey()).isFalse();
     fleet.join("north", "", NORTH);
     SimulatedFleet.apply(hub, YAML.replace("value: Int", "value: Int, unit: String"));
-    hub.fleet().revoke("north", false);
+    hub.fleet().revoke("north", false, Confirmation.REQUIRED_IF_KNOWN);
     assertThatThrownBy(() -> fleet.joinHub("hub-b")).hasMessageContaining("key is not on this hub");
 
     hub.fleet().importKey(key + "\r\n");
@@ -292,7 +301,7 @@ class FleetMembershipTest {
     SimulatedMember second = fleet.joinHub("hub-b");
     SimulatedMember north = fleet.join("north", "", NORTH);
     SimulatedMember gone = fleet.join("gone", "", NORTH);
-    hub.fleet().revoke("gone", false);
+    hub.fleet().revoke("gone", false, Confirmation.REQUIRED_IF_KNOWN);
     fleet.awaitState(second, "gone", State.REVOKED);
     String key = hub.fleet().exportKey();
     north.kill();
@@ -302,7 +311,7 @@ class FleetMembershipTest {
     fleet.network.part("north", "hub-b");
     second.fleet().importKey(key);
     second.fleet().replaceKey();
-    second.fleet().revoke("hub-a", true);
+    second.fleet().revoke("hub-a", true, Confirmation.REQUIRED_IF_KNOWN);
     assertThatThrownBy(() -> second.fleet().importKey(key)).hasMessageContaining("replaced");
 
     north.start();

@@ -220,7 +220,7 @@ class FleetRetentionTest {
     hubB.kill();
     create(device, "b");
     fleet.run(Duration.ofMinutes(1));
-    fleet.hub.fleet().revoke("hub-b", true);
+    fleet.hub.fleet().revoke("hub-b", true, Confirmation.REQUIRED_IF_KNOWN);
     fleet.run(Duration.ofMinutes(1));
     assertThat(names(device)).containsExactly("b");
     assertThat(device.replication().account().entries()).isEmpty();
@@ -246,7 +246,7 @@ class FleetRetentionTest {
 
     fleet.hub.kill();
     hubB.start();
-    hubB.fleet().revoke("hub-a", true);
+    hubB.fleet().revoke("hub-a", true, Confirmation.REQUIRED_IF_KNOWN);
 
     var expected = List.of(AccountEntry.of(Reason.KEEPER_LOST, READING, 1, List.of(lost)));
     fleet.await("it knows", () -> device.replication().account().entries().equals(expected));
@@ -513,7 +513,7 @@ class FleetRetentionTest {
     SimulatedFleet.apply(fleet.hub, yaml.replace("name = a", "name = b"));
     fleet.run(Duration.ofSeconds(30));
 
-    fleet.hub.fleet().revoke("hub-b", true);
+    fleet.hub.fleet().revoke("hub-b", true, Confirmation.REQUIRED_IF_KNOWN);
     fleet.run(Duration.ofMinutes(2));
 
     assertThat(device.replication().account().entries()).isEmpty();

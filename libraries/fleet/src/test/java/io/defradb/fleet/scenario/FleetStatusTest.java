@@ -12,6 +12,7 @@ import io.defradb.db.account.NoticeStore;
 import io.defradb.db.account.Reason;
 import io.defradb.ddl.CollectionEditor;
 import io.defradb.document.DocId;
+import io.defradb.fleet.Confirmation;
 import io.defradb.fleet.FleetCheck;
 import io.defradb.fleet.MemberAccount;
 import io.defradb.fleet.MemberReport;
@@ -219,8 +220,8 @@ class FleetStatusTest {
     awaitAtBothHubs("hub-b", State.FAILING);
     fleet.run(Duration.ofMinutes(1));
     List.of(pump, otherHub).forEach(SimulatedMember::kill);
-    hub.fleet().revoke("pump", true);
-    hub.fleet().revoke("hub-b", true);
+    hub.fleet().revoke("pump", true, Confirmation.REQUIRED_IF_KNOWN);
+    hub.fleet().revoke("hub-b", true, Confirmation.REQUIRED_IF_KNOWN);
     hub.kill();
     hub.start();
 

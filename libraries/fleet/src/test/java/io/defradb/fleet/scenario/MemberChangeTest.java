@@ -57,7 +57,7 @@ class MemberChangeTest {
   private void retireFirstHub(SimulatedMember second) {
     second.fleet().importKey(hub.fleet().exportKey());
     hub.kill();
-    second.fleet().revoke("hub-a", true);
+    second.fleet().revoke("hub-a", true, Confirmation.REQUIRED_IF_KNOWN);
   }
 
   @ParameterizedTest
@@ -187,7 +187,11 @@ class MemberChangeTest {
   @Test
   void givenNewTokens_whenAMemberGetsThem_thenEachTakesEffectOnceAndAnOldOneUndoesNothing() {
     String first =
-        hub.fleet().invite(new Invitation.Request("", "", NORTH, 5, Duration.ofDays(1))).token();
+        hub.fleet()
+            .invite(
+                new Invitation.Request("", "", NORTH, 5, Duration.ofDays(1), ""),
+                Confirmation.REQUIRED_IF_KNOWN)
+            .token();
     SimulatedMember pump = fleet.start("pump", invite(hub, "pump", "", NORTH));
     fleet.awaitState(hub, "pump", State.OK);
 
@@ -259,7 +263,7 @@ class MemberChangeTest {
   void givenAFleetWhoseOnlyHubIsLost_whenADeviceMovesToANewFleet_thenItBringsAllItsDocuments() {
     SimulatedMember pump = fleet.join("pump", "", NORTH);
     fleet.join("gone", "", NORTH).kill();
-    hub.fleet().revoke("gone", true);
+    hub.fleet().revoke("gone", true, Confirmation.REQUIRED_IF_KNOWN);
     apply(hub, YAML.replace("both", "up"));
     write(pump, "north", 1);
     fleet.await("the first hub has a reading", () -> count(hub) == 1);
@@ -273,7 +277,9 @@ class MemberChangeTest {
     String token =
         founder
             .fleet()
-            .invite(new Invitation.Request("pump", "", NORTH, 1, Duration.ofDays(1), former))
+            .invite(
+                new Invitation.Request("pump", "", NORTH, 1, Duration.ofDays(1), former),
+                Confirmation.REQUIRED_IF_KNOWN)
             .token();
 
     restart(pump, token);
@@ -314,7 +320,7 @@ class MemberChangeTest {
   void givenARevocationThatARestoredHubHasLost_whenTheRevokedDeviceConnects_thenItStaysRevoked() {
     SimulatedMember pump = fleet.join("pump", "", NORTH);
     SimulatedDisk.Copy backup = hub.disk().copy();
-    hub.fleet().revoke("pump", false);
+    hub.fleet().revoke("pump", false, Confirmation.REQUIRED_IF_KNOWN);
     fleet.awaitState(pump, "pump", State.REVOKED);
 
     restore(hub, backup);
@@ -331,7 +337,7 @@ class MemberChangeTest {
     pump.kill();
     restore(hub, backup);
 
-    hub.fleet().revoke(pump.id().toString(), false);
+    hub.fleet().revoke(pump.id().toString(), false, Confirmation.REQUIRED_IF_KNOWN);
     pump.start();
 
     fleet.awaitState(pump, "pump", State.REVOKED);

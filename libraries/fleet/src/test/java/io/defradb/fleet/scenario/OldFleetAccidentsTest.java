@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.account.AccountEntry;
 import io.defradb.db.retention.policy.Forgotten;
+import io.defradb.fleet.Confirmation;
 import io.defradb.fleet.FleetCheck;
 import io.defradb.fleet.MemberStatus;
 import io.defradb.fleet.testing.SimulatedFleet;
@@ -90,7 +91,7 @@ class OldFleetAccidentsTest {
         victim.start();
       }
       case REPLACED_HUB -> {
-        other.fleet().revoke("hub-a", true);
+        other.fleet().revoke("hub-a", true, Confirmation.REQUIRED_IF_KNOWN);
         hub = fleet.start("new-a", SimulatedFleet.invite(other, "hub-a", "hub", Map.of()));
       }
       case STOPPED_HUB -> hub.start();

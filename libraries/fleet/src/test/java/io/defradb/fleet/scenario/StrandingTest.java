@@ -95,7 +95,9 @@ class StrandingTest {
     String moved =
         YAML.replace("name: hub-b", "name: hub-b, group: n") + "groups: {n: {site: north}}";
 
-    assertStrands(() -> hub.fleet().apply(moved, 0, Principal.NODE), "Reading");
+    assertStrands(
+        () -> hub.fleet().apply(moved, 0, Principal.NODE, Confirmation.REQUIRED_IF_KNOWN),
+        "Reading");
   }
 
   @Test
@@ -103,12 +105,23 @@ class StrandingTest {
     joinWithBacklog();
     String narrower = YAML.replace("${label.site}", "${label.site} and value < 5");
 
-    assertStrands(() -> hub.fleet().revoke("pump", true), "pump has reported a backlog of");
+    assertStrands(
+        () -> hub.fleet().revoke("pump", true, Confirmation.REQUIRED_IF_KNOWN),
+        "pump has reported a backlog of");
     assertStrands(() -> hub.fleet().change(TO_SOUTH, Confirmation.REQUIRED_IF_KNOWN), "Reading");
     assertStrands(() -> invite(hub, "pump", "", SOUTH), "Reading");
-    assertStrands(() -> hub.fleet().apply(narrower, 0, Principal.NODE), "Reading");
     assertStrands(
-        () -> hub.fleet().apply(YAML.replace("both", "down"), 0, Principal.NODE), "Reading");
+        () -> hub.fleet().apply(narrower, 0, Principal.NODE, Confirmation.REQUIRED_IF_KNOWN),
+        "Reading");
+    assertStrands(
+        () ->
+            hub.fleet()
+                .apply(
+                    YAML.replace("both", "down"),
+                    0,
+                    Principal.NODE,
+                    Confirmation.REQUIRED_IF_KNOWN),
+        "Reading");
     assertThat(hub.fleet().plan(narrower, Principal.NODE).strandings())
         .singleElement()
         .returns(true, Stranding::isKnown);
@@ -126,7 +139,11 @@ class StrandingTest {
     var shift = new MemberChange("pump", "", Map.of("shift", "late"), Set.of());
     assertThat(hub.fleet().change(shift, Confirmation.REQUIRED_IF_POSSIBLE)).isEmpty();
     String wider = YAML.replace("${label.site}", "${label.site} or value > 5");
-    assertThat(hub.fleet().apply(wider, 0, Principal.NODE).strandings()).isEmpty();
+    assertThat(
+            hub.fleet()
+                .apply(wider, 0, Principal.NODE, Confirmation.REQUIRED_IF_KNOWN)
+                .strandings())
+        .isEmpty();
 
     fleet.await("the backlog has arrived", () -> count(hub) == 400);
   }
@@ -223,7 +240,7 @@ class StrandingTest {
     SimulatedMember pump = fleet.join("pump", "", NORTH);
     write(pump, "north", 0);
     fleet.run(Duration.ofSeconds(30));
-    hub.fleet().revoke("pump", true);
+    hub.fleet().revoke("pump", true, Confirmation.REQUIRED_IF_KNOWN);
     fleet.awaitState(pump, "pump", State.REVOKED);
     hub.kill();
     pump.kill();
@@ -253,7 +270,9 @@ class StrandingTest {
     assertThat(pump.replication().account().count(AccountEntry.State.WITHHELD))
         .isGreaterThanOrEqualTo(400 - count(hub))
         .isPositive();
-    assertStrands(() -> hub.fleet().revoke("pump", true), "pump withholds undelivered changes");
+    assertStrands(
+        () -> hub.fleet().revoke("pump", true, Confirmation.REQUIRED_IF_KNOWN),
+        "pump withholds undelivered changes");
     hub.fleet()
         .change(new MemberChange("pump", "", NORTH, Set.of()), Confirmation.REQUIRED_IF_KNOWN);
     fleet.await("the backlog has arrived", () -> count(hub) == 400);
@@ -268,7 +287,9 @@ class StrandingTest {
     fleet.run(Duration.ofSeconds(30));
     assertThat(find(hub, "pump").orElseThrow().state()).isEqualTo(State.OK);
 
-    assertStrands(() -> hub.fleet().revoke("pump", true), "pump withholds undelivered changes");
+    assertStrands(
+        () -> hub.fleet().revoke("pump", true, Confirmation.REQUIRED_IF_KNOWN),
+        "pump withholds undelivered changes");
   }
 
   @Test
@@ -335,6 +356,8 @@ class StrandingTest {
     apply(hub, YAML.replace("name: hub-b", "name: hub-b, group: n") + "groups: {n: {site: north}}");
     fleet.joinHub("hub-b");
 
-    assertStrands(() -> hub.fleet().revoke("hub-b", true), "last hub of the group n");
+    assertStrands(
+        () -> hub.fleet().revoke("hub-b", true, Confirmation.REQUIRED_IF_KNOWN),
+        "last hub of the group n");
   }
 }

@@ -60,7 +60,9 @@ public final class SimulatedFleet {
   public static String invite(
       SimulatedMember hub, String name, String role, Map<String, String> labels) {
     return hub.fleet()
-        .invite(new Invitation.Request(name, role, labels, 1, Duration.ofDays(1)))
+        .invite(
+            new Invitation.Request(name, role, labels, 1, Duration.ofDays(1), ""),
+            Confirmation.REQUIRED_IF_KNOWN)
         .token();
   }
 

@@ -76,9 +76,7 @@ public interface Host extends AutoCloseable {
    * Makes a gate check every further connection. Open connections stay open. The default
    * implementation throws {@code UnsupportedOperationException}.
    */
-  default void guard(ConnectionGate gate) {
-    throw new UnsupportedOperationException("this host cannot check its connections");
-  }
+  void guard(ConnectionGate gate);
 
   /** Returns a snapshot of the open connections. A peer may have more than one. */
   Collection<Connection> connections();

@@ -83,14 +83,6 @@ public final class PeerStore {
         .forEach(entry.addresses::add);
   }
 
-  /** Removes an address that does not work. */
-  public synchronized void forget(PeerId peer, Multiaddr address) {
-    Entry entry = entries.get(peer);
-    if (entry != null) {
-      entry.addresses.remove(address);
-    }
-  }
-
   /** Returns the addresses in order of preference; empty for an unknown peer. */
   public synchronized List<Multiaddr> addresses(PeerId peer) {
     Set<Multiaddr> known = new LinkedHashSet<>();

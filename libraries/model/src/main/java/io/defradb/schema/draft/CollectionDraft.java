@@ -3,6 +3,8 @@ package io.defradb.schema.draft;
 import io.defradb.crdt.CrdtType;
 import io.defradb.document.Value;
 import io.defradb.schema.CollectionVersion;
+import io.defradb.schema.CollectionVersion.Policy;
+import io.defradb.schema.CollectionVersion.Source.Query;
 import io.defradb.schema.DocumentIdentity;
 import io.defradb.schema.IndexRequest;
 import io.defradb.schema.SchemaFieldKind;
@@ -23,36 +25,19 @@ public record CollectionDraft(
     String name,
     List<Field> fields,
     List<IndexRequest> indexes,
-    CollectionVersion.@Nullable Policy policy,
+    @Nullable Policy policy,
     boolean isMaterialized,
     boolean isBranchable,
     boolean isEmbeddedOnly,
     List<CollectionVersion.VectorEmbedding> vectorEmbeddings,
     DocumentIdentity identity,
-    CollectionVersion.Source.@Nullable Query source) {
+    @Nullable Query source) {
 
-  // JDK 17 drops @Nullable from a compact constructor, and other modules pass null.
-  public CollectionDraft(
-      String name,
-      List<Field> fields,
-      List<IndexRequest> indexes,
-      CollectionVersion.@Nullable Policy policy,
-      boolean isMaterialized,
-      boolean isBranchable,
-      boolean isEmbeddedOnly,
-      List<CollectionVersion.VectorEmbedding> vectorEmbeddings,
-      DocumentIdentity identity,
-      CollectionVersion.Source.@Nullable Query source) {
-    this.name = name;
-    this.fields = List.copyOf(fields);
-    this.indexes = List.copyOf(indexes);
-    this.policy = policy;
-    this.isMaterialized = isMaterialized;
-    this.isBranchable = isBranchable;
-    this.isEmbeddedOnly = isEmbeddedOnly;
-    this.vectorEmbeddings = List.copyOf(vectorEmbeddings);
-    this.identity = identity;
-    this.source = source;
+  public CollectionDraft {
+
+    fields = List.copyOf(fields);
+    indexes = List.copyOf(indexes);
+    vectorEmbeddings = List.copyOf(vectorEmbeddings);
   }
 
   /**

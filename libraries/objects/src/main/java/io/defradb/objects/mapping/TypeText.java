@@ -33,11 +33,6 @@ public final class TypeText {
         + " }";
   }
 
-  /** Returns an extension by some fields, which also declares the key. */
-  public static String extension(ClassMapping<?> mapping, List<MappedField> added) {
-    return extension(mapping, added, List.of());
-  }
-
   /** Returns an extension by fields and links. */
   public static String extension(
       ClassMapping<?> mapping, List<MappedField> added, List<MappedRelation> links) {

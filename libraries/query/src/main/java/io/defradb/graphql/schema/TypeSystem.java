@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -179,10 +178,6 @@ public final class TypeSystem {
       case "__type" -> isQuery ? MetaTypes.TYPE : null;
       default -> null;
     };
-  }
-
-  public Optional<CollectionVersion> collection(String name) {
-    return Optional.ofNullable(collections.get(name));
   }
 
   /**

@@ -22,10 +22,6 @@ public final class AggregateFunctions {
 
   private AggregateFunctions() {}
 
-  public static List<AggregateFunction> all() {
-    return ALL;
-  }
-
   /** Returns the function with the given name, or throws INVALID_REQUEST. */
   public static AggregateFunction byName(String name) {
     for (AggregateFunction function : ALL) {

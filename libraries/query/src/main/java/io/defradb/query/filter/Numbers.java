@@ -7,15 +7,7 @@ import io.defradb.document.Value;
  * it to a double, and detects loss of precision.
  */
 public final class Numbers {
-  /** Doubles represent every integer up to this one. */
-  private static final long EXACT_END = 1L << 53;
-
   private Numbers() {}
-
-  /** Returns whether a double represents this number and no neighbouring one. */
-  public static boolean isExact(long number) {
-    return -EXACT_END < number && number < EXACT_END;
-  }
 
   public static boolean isNumber(Value value) {
     return switch (value.type()) {
@@ -26,11 +18,11 @@ public final class Numbers {
 
   /** Returns the number as a double, or 0 if the value is not a number. */
   public static double toDouble(Value value) {
-    return switch (value.type()) {
-      case INT -> ((Value.Int) value).value();
-      case FLOAT64 -> ((Value.Float64) value).value();
-      case FLOAT32 -> ((Value.Float32) value).value();
-      case NULL, BOOL, TEXT, LIST, MAP -> 0;
+    return switch (value) {
+      case Value.Int(long whole) -> whole;
+      case Value.Float64(double real) -> real;
+      case Value.Float32(float real) -> real;
+      default -> 0;
     };
   }
 }

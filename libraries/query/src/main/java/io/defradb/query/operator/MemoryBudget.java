@@ -20,10 +20,6 @@ public final class MemoryBudget {
   private final boolean isKept;
   private long taken;
 
-  public MemoryBudget(long bytesMax) {
-    this(bytesMax, null, false);
-  }
-
   /**
    * Creates a budget.
    *

@@ -23,11 +23,6 @@ public enum CommitField {
     this.kind = kind;
   }
 
-  /** Returns the name in requests. */
-  public String text() {
-    return text;
-  }
-
   Expression expression() {
     return new Expression.Field(ordinal(), kind);
   }

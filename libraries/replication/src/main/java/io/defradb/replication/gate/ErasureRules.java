@@ -94,7 +94,8 @@ public interface ErasureRules {
 
     /**
      * Any connected peer can fetch a document. A document that this node has not had may be on any
-     * peer, and a target without a known contact may have been connected to an older release.
+     * peer, and a target without a known contact may have been connected before contacts were
+     * recorded.
      */
     @Override
     public Set<String> holders(

@@ -33,7 +33,7 @@ final class CheckingServices {
             pushing.audit::repeatAll,
             context.clock());
     checks = new PeerChecks(parts);
-    comparison = new PeerComparison(parts, checks, receiving.headExchange);
+    comparison = new PeerComparison(parts, checks);
     transport.protocols.serve(checks.server());
     var selfChecks = new SelfChecks(parts, transport.reconcilers, context.scheduler());
     // A returned commit can belong to a document that has left the flow since.

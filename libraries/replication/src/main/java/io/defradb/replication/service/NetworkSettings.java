@@ -29,17 +29,6 @@ public record NetworkSettings(
     boolean hasPortMapping,
     @Nullable Certificate certificate,
     @Nullable SSLContext trust) {
-  /** Creates settings that trust the platform's certificates. */
-  public NetworkSettings(
-      List<Multiaddr> addresses,
-      List<PeerAddresses> peers,
-      PeerReach.Settings reach,
-      boolean hasDiscovery,
-      boolean hasPortMapping,
-      @Nullable Certificate certificate) {
-    this(addresses, peers, reach, hasDiscovery, hasPortMapping, certificate, null);
-  }
-
   public NetworkSettings {
     addresses = List.copyOf(addresses);
     peers = List.copyOf(peers);

@@ -26,7 +26,6 @@ import io.defradb.replication.job.retention.KeeperAudit;
 import io.defradb.replication.job.retention.NetworkRetention;
 import io.defradb.replication.protocol.batch.BatchSender;
 import io.defradb.replication.protocol.headexchange.CheckClient;
-import io.defradb.replication.protocol.headexchange.ExchangeProtocol;
 import io.defradb.replication.protocol.identity.ClonedPeers;
 import io.defradb.replication.protocol.identity.PeerIdentities;
 import io.defradb.replication.protocol.keeper.KeeperServer;
@@ -83,7 +82,7 @@ final class PushingServices implements AutoCloseable {
             checks,
             receiving.warnings,
             context.clock(),
-            peer -> awaitStart(host, peer),
+            this::awaitStart,
             this::mayRepeatLost);
 
     replicators =
@@ -205,15 +204,8 @@ final class PushingServices implements AutoCloseable {
     audit.request();
   }
 
-  /**
-   * Release 0.2.0, which has no checks, drops a push to an erased document without saying so. Its
-   * orders are read first, so that the erasure finds the write undelivered and reports it.
-   */
-  private CompletionStage<?> awaitStart(Host host, PeerId peer) {
-    CompletionStage<?> started = recovery.awaitStart(peer);
-    return host.peers().protocols(peer).contains(ExchangeProtocol.CHECK_ID)
-        ? started
-        : erasure.awaitOrders(peer).thenCombine(started, (read, known) -> true);
+  private CompletionStage<?> awaitStart(PeerId peer) {
+    return recovery.awaitStart(peer);
   }
 
   private boolean mayRepeatLost(long seq) {

@@ -162,18 +162,4 @@ class PeerCheckTest extends RetentionNodes {
           .containsExactly(tuple(lost.text(), Kind.LOST));
     }
   }
-
-  @Test
-  void givenAPeerWithoutChecks_thenItsHeadsAreStillCompared() {
-    SimulatedNode earlier = node("earlier", true);
-    earlier.removeChecks();
-    restart(earlier);
-    DocId here = create(edge, "here");
-    DocId there = create(earlier, "there");
-
-    assertThat(compare(edge, earlier))
-        .extracting(DocumentDifference::docId, DocumentDifference::kind)
-        .containsExactlyInAnyOrder(
-            tuple(here.text(), Kind.MISSING), tuple(there.text(), Kind.MISSING));
-  }
 }

@@ -5,9 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.defradb.acp.Principal;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
-import io.defradb.db.account.AccountEntry;
-import io.defradb.db.account.Notice;
-import io.defradb.db.account.Reason;
 import io.defradb.db.erasure.ErasureOrder;
 import io.defradb.db.erasure.ErasureStatus;
 import io.defradb.db.erasure.ErasureStatus.State;
@@ -97,21 +94,6 @@ class PeerErasureTest extends RetentionNodes {
     notePublished(feed, feed.info().newestSeq());
 
     assertThat(hub.erasures().status(order).consumers()).containsEntry("lake-0", true);
-  }
-
-  @Test
-  void givenATaskOfAnEarlierRelease_whenOnlyAnotherTaskHasPublishedAnErasure_thenTheOrderWaits() {
-    String order = erase(hub, replicated("Ann"));
-    run(10);
-    Feed feed = hub.feed();
-    registerTask(feed, 0);
-    registerTask(feed, 1);
-
-    notePublished(feed, feed.info().newestSeq());
-
-    assertThat(hub.erasures().status(order).consumers())
-        .containsEntry("lake-0", true)
-        .containsEntry("lake-1", false);
   }
 
   @Test
@@ -512,27 +494,5 @@ class PeerErasureTest extends RetentionNodes {
 
     assertThat(state(hub, order, far)).isEqualTo(State.FORGOTTEN);
     assertThat(hub.erasures().status(order).isComplete()).isTrue();
-  }
-
-  /** Such a peer would acknowledge the push, and not say that it has dropped it. */
-  @Test
-  void givenAPeerOfRelease020_whenAWriteAwaitsIt_thenItsOrdersAreReadBeforeThePush() {
-    hub.removeChecks();
-    restart(hub);
-    List<DocId> all = IntStream.range(0, 100).mapToObj(i -> create(edge, "r" + i)).toList();
-    DocId last = all.get(99);
-    run(30);
-    edge.kill();
-    all.forEach(docId -> erase(hub, docId));
-    network.part("edge", "hub");
-    edge.start();
-    increment(edge, last, 1);
-
-    network.join("edge", "hub");
-    run(120);
-
-    assertThat(hub.countProblems(Notice.DELETED_AT_PEER)).isZero();
-    assertThat(edge.replication().account().entries())
-        .containsExactly(AccountEntry.of(Reason.ERASED, READING, 1, List.of(last)));
   }
 }

@@ -98,7 +98,7 @@ class SubscribedDocumentsTest {
     assertThat(heads(reader, other)).isEmpty();
   }
 
-  /** The peer supports only what the reference does, or what version 0.1.0 does. */
+  /** The peer supports only what the Go node does. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void givenAPeerWithoutHeadExchange_whenADocumentWithoutTopicChanges_thenItIsFetched(
@@ -181,7 +181,7 @@ class SubscribedDocumentsTest {
     assertThat(hasHeadsOf(distant, writer, docId)).isTrue();
   }
 
-  /** Version 0.1.0 has neither subnets nor the head exchange. */
+  /** A Go node has neither subnets nor the head exchange. */
   @Test
   void givenAPeerOfTheFirstVersion_whenANodeInASubnetCreatesADocument_thenThePeerReceivesIt() {
     SimulatedNode writer = start("writer", new Topics("north", 100, false), false);

@@ -93,7 +93,6 @@ public class SimulatedNode {
   private List<Duration> retries = RETRIES;
   private Duration clockOffset = Duration.ZERO;
   private boolean hasHeadExchange = true;
-  private boolean hasChecks = true;
   private boolean hasKeyExchange = true;
   private @Nullable ByteArrayOutputStream sent;
   private @Nullable RunningServices running;
@@ -220,8 +219,6 @@ public class SimulatedNode {
     }
     if (isPlain || !hasHeadExchange) {
       host.removeHandler(ExchangeProtocol.ID);
-    }
-    if (isPlain || !hasHeadExchange || !hasChecks) {
       host.removeHandler(ExchangeProtocol.CHECK_ID);
     }
     if (isForgetting) {
@@ -425,14 +422,9 @@ public class SimulatedNode {
     clockOffset = offset;
   }
 
-  /** Serves no head exchange from the next start on, like version 0.1.0. */
+  /** Serves no head exchange from the next start on, like a Go node. */
   public void removeHeadExchange() {
     hasHeadExchange = false;
-  }
-
-  /** Serves the head exchange without checks from the next start on, like earlier releases. */
-  public void removeChecks() {
-    hasChecks = false;
   }
 
   /** Leaves the node's commits unsigned from the next start. */
@@ -440,7 +432,7 @@ public class SimulatedNode {
     signs = false;
   }
 
-  /** Lets the increments name no run from the next start, as in the Go node and in 0.2.0. */
+  /** Lets the increments name no run from the next start, as in the Go node. */
   public void removeRuns() {
     namesRuns = false;
   }

@@ -23,13 +23,6 @@ public final class FormatFile {
   static final String NAME = "FORMAT";
   static final String PART = "FORMAT.part";
 
-  /**
-   * A directory that keeps version 0.1.0 from opening a newer store. That version does not check
-   * formats, but it opens every {@code *.log} for writing before it opens the store, which fails
-   * for a directory.
-   */
-  private static final String BARRIER = "written-by-a-newer-version.log";
-
   private static final int FIRST_VERSION = 1;
 
   private FormatFile() {}
@@ -61,9 +54,6 @@ public final class FormatFile {
       return;
     }
     try {
-      if (version > FIRST_VERSION) {
-        Files.createDirectories(directory.resolve(BARRIER));
-      }
       Path part = directory.resolve(PART);
       try (var out =
           FileChannel.open(

@@ -30,8 +30,4 @@ public record RocksDbSettings(
   public RocksDbSettings withCacheBytes(long bytes) {
     return new RocksDbSettings(bytes, memtableBytes, reserveBytes, nativeDirectory);
   }
-
-  public RocksDbSettings withReserveBytes(long bytes) {
-    return new RocksDbSettings(cacheBytes, memtableBytes, bytes, nativeDirectory);
-  }
 }

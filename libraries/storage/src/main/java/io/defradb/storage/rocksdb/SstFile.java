@@ -1,6 +1,5 @@
 package io.defradb.storage.rocksdb;
 
-import io.defradb.storage.Cursor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,19 +39,6 @@ final class SstFile implements AutoCloseable {
     this.writer = new SstFileWriter(environment, options);
   }
 
-  /** Writes the complete file. Returns false if there were no entries; then there is no file. */
-  boolean fill(Cursor entries) throws RocksDBException {
-    if (!entries.next()) {
-      return false;
-    }
-    open();
-    do {
-      writer.put(entries.key(), entries.value());
-    } while (entries.next());
-    finish();
-    return true;
-  }
-
   /** Begins a file to which changes are added one by one, in key order. */
   void open() throws RocksDBException {
     writer.open(path.toString());
@@ -74,10 +60,6 @@ final class SstFile implements AutoCloseable {
   /** Completes the file and syncs it. */
   void finish() throws RocksDBException {
     writer.finish();
-  }
-
-  void addTo(RocksDB database, ColumnFamilyHandle family) throws RocksDBException {
-    add(database, family, path);
   }
 
   /** Adds a finished file to a column family; the store syncs it. */

@@ -3,6 +3,7 @@ package io.defradb.benchmarks.node;
 import io.defradb.crypto.KeyType;
 import io.defradb.crypto.PrivateKey;
 import io.defradb.engine.DaemonThreads;
+import io.defradb.fleet.MemberAccount;
 import io.defradb.fleet.MemberReport;
 import io.defradb.fleet.hub.JoinRequest;
 import io.defradb.fleet.hub.ReportCodec;
@@ -132,7 +133,8 @@ final class ReplayDevice implements AutoCloseable {
             0,
             0,
             List.of(),
-            List.of());
+            List.of(),
+            MemberAccount.EMPTY);
     return call(
         RecordExchange.PROTOCOL,
         inventory().put("a", 0L).put("report", ReportCodec.encode(report)));

@@ -85,7 +85,8 @@ public final class Operator {
             isHub ? "hub" : "",
             isHub ? Map.of() : Map.of(Type.SITE, site),
             1,
-            Duration.ofDays(1));
+            Duration.ofDays(1),
+            "");
     return hub.fleet().invite(request, Confirmation.GIVEN).token();
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.defradb.crypto.KeyType;
+import io.defradb.http.login.LoginSettings;
 import io.defradb.node.DefraNode;
 import io.defradb.node.NodeConfig;
 import java.io.ByteArrayInputStream;
@@ -89,7 +90,18 @@ class OtherSitesTest {
     return new NodeConfig(
         root,
         new NodeConfig.Api(
-            "127.0.0.1", 0, List.of(), tls, true, allowedHosts, NodeConfig.Api.QUERY_TIMEOUT, null),
+            "127.0.0.1",
+            0,
+            List.of(),
+            tls,
+            true,
+            allowedHosts,
+            NodeConfig.Api.QUERY_TIMEOUT,
+            null,
+            List.of(),
+            LoginSettings.OPTIONAL,
+            null,
+            NodeConfig.Api.SLOW_QUERY),
         new NodeConfig.Store(true, root.resolve("data"), false, NodeConfig.Durability.OS),
         new NodeConfig.Keys(null, true, KeyType.SECP256K1),
         new NodeConfig.Net(

@@ -6,14 +6,12 @@ import java.net.URLClassLoader;
 import java.nio.file.Path;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.sink.SinkConnector;
-import org.apache.kafka.connect.sink.SinkTaskContext;
 
 /** Loads the Iceberg connector, which is not on the class path of these tests. */
 final class IcebergPlugin implements AutoCloseable {
   static final Path CLASSES =
       Path.of("../../connect-iceberg/target/classes").toAbsolutePath().normalize();
   static final String CONNECTOR = "io.defradb.connect.iceberg.DefraIcebergSinkConnector";
-  private static final String METRICS = "io.defradb.connect.iceberg.metrics.";
 
   private final URLClassLoader loader;
 
@@ -23,20 +21,6 @@ final class IcebergPlugin implements AutoCloseable {
 
   ConfigDef settings() throws ReflectiveOperationException {
     return ((SinkConnector) create(CONNECTOR)).config();
-  }
-
-  Class<?> metricsInterface() throws ClassNotFoundException {
-    return loader.loadClass(METRICS + "IcebergMXBean");
-  }
-
-  /** Adds the metrics of a task to the plugin metrics of the context. */
-  void publishMetrics(SinkTaskContext context) throws Exception {
-    try (var metrics = (AutoCloseable) create(METRICS + "IcebergMetrics")) {
-      metrics
-          .getClass()
-          .getMethod("publish", String.class, String.class, SinkTaskContext.class)
-          .invoke(metrics, "names", "0", context);
-    }
   }
 
   private Object create(String className) throws ReflectiveOperationException {

@@ -224,7 +224,7 @@ final class Judge {
     boolean isEvicted = now.state() != State.PRESENT;
     boolean needsRow =
         !isEvicted || (isInSnapshot && !hasChanged) || (now.found().isLive() && !hasValueFilter);
-    if (!needsRow) { // A marker has no values, and the markers of release 0.2.0 omit deletes.
+    if (!needsRow) { // A marker has no values, and older markers omit deletes.
       String cause = hasValueFilter ? "deleted or filtered out" : "deleted";
       return now.decide(
           Verdict.UNVERIFIABLE, "evicted without a row, which is right if it was " + cause, false);

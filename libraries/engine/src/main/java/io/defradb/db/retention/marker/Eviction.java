@@ -35,7 +35,7 @@ public record Eviction(
 
   /** The author of the document's last commit. */
   public enum Author {
-    /** Also stands for a peer in the markers of releases up to 0.3.0. */
+    /** Also stands for a peer in older markers. */
     THIS_NODE,
     PEER,
     /** The commit is unsigned, and this node has only received the document. */
@@ -44,7 +44,7 @@ public record Eviction(
 
   /** The status that the document has at the marker's heads. The ordinals are stored. */
   public enum Status {
-    /** The markers of release 0.2.0 have no status. */
+    /** The markers of store format 2 can lack a status. */
     UNKNOWN,
     LIVE,
     DELETED
@@ -85,7 +85,7 @@ public record Eviction(
 
   /**
    * The ordinals are stored. A return in parts is stored as RETURNING with a flag at the marker's
-   * end, because release 0.2.0 rejects a further ordinal.
+   * end.
    */
   public enum State {
     EVICTED,

@@ -48,7 +48,7 @@ public final class RetentionRecords {
   private static final LocalTable<Integer, List<Witness>> RELEASED =
       state('z', new Codec<>(Witness::write, Witness::read).list());
 
-  /** Why and how often the confirmations have become void. Release 0.2.0 stores only the cause. */
+  /** Why and how often the confirmations have become void. Format 2 has only the cause. */
   private static final LocalTable<Integer, Map.Entry<String, Long>> VOID =
       state(
           'a',

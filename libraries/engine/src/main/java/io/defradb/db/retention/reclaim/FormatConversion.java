@@ -9,6 +9,7 @@ import io.defradb.db.retention.marker.MarkerIndex;
 import io.defradb.db.retention.removal.Garbage;
 import io.defradb.db.retention.removal.TouchedRanges;
 import io.defradb.db.txn.StoreDatabase;
+import io.defradb.db.upgrade.FormatVersion;
 import io.defradb.db.upgrade.FramesStep;
 import io.defradb.logging.Loggers;
 import io.defradb.schema.CollectionVersion;
@@ -21,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Completes the upgrade to store format 3 while the store is in use: it replaces the index of
- * blocks, hides the digests in markers, and removes both from the files. Each step can be repeated
- * after a crash. For one thread.
+ * Completes the upgrade to {@link FormatVersion#FRAMES} while the store is in use: it replaces the
+ * index of blocks, hides the digests in markers, and removes both from the files. Each step can be
+ * repeated after a crash. For one thread.
  */
 final class FormatConversion {
   private static final Logger LOG = Loggers.get("db");
@@ -56,7 +57,7 @@ final class FormatConversion {
       return;
     }
     if (!hasBegun) {
-      LOG.info("Converting the index of blocks to store format 3");
+      LOG.info("Converting the index of blocks to store format {}", FormatVersion.FRAMES.number());
       hasBegun = true;
     }
     if (!areEntriesConverted) {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * blocks.
  *
  * @param height of the highest increment
- * @param parts by series; {@code null} if they are unknown, as after a cut by release 0.2.0
+ * @param parts by series; {@code null} if they are unknown, as after a cut in store format 2
  */
 public record CounterSum(long total, long height, @Nullable Map<Bytes, Part> parts) {
   /** The sum without an increment. */

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A stored marker stays readable for release 0.2.0, which ignores bytes at its end. */
+/** The bytes of a stored marker. */
 class EvictionFormatTest {
   private static Eviction marker(State state) {
     return new Eviction(state, List.of(), List.of(), 7, 9, true, false);

@@ -321,11 +321,6 @@ final class YamuxSession implements Muxer, PipeReader {
     }
   }
 
-  /** Ends the session because of an error of the peer. */
-  void fail(DefraException cause) {
-    end(PROTOCOL_ERROR, cause);
-  }
-
   /** Ends the session because the peer does not respond. */
   void abort(DefraException cause) {
     if (!isClosed) {

@@ -82,10 +82,6 @@ final class BitswapLink {
     wants.put(want.cid(), want);
   }
 
-  boolean hasWants() {
-    return !wants.isEmpty();
-  }
-
   void flushWants() {
     if (!wants.isEmpty()) {
       wantSender.flush();

@@ -61,10 +61,6 @@ final class WantList {
     return searches.isEmpty();
   }
 
-  int activeCount() {
-    return searches.size();
-  }
-
   void fetch(Fetch fetch) {
     if (searches.containsKey(fetch.cid()) || queue.acquire(fetch.group().origin())) {
       start(fetch);

@@ -100,8 +100,4 @@ final class MessageCache {
     byId.remove(entry.id);
     bytes -= entry.message.wire().length();
   }
-
-  long bytes() {
-    return bytes;
-  }
 }

@@ -44,8 +44,4 @@ final class SeenMessages {
       times.remove();
     }
   }
-
-  synchronized int size() {
-    return seenAt.size();
-  }
 }

@@ -7,7 +7,6 @@ import io.defradb.libp2p.host.PeerRouting;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.transport.EventLoop;
-import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import java.time.Duration;
 import java.util.List;
@@ -61,11 +60,6 @@ public final class Kademlia implements PeerRouting, AutoCloseable {
       }
     });
     return found;
-  }
-
-  /** Returns the peers nearest to a key in the first network, among those that responded. */
-  public CompletionStage<List<PeerAddresses>> closest(Bytes key) {
-    return onLoop(() -> networks.get(0).closest(key)).thenCompose(stage -> stage);
   }
 
   /**

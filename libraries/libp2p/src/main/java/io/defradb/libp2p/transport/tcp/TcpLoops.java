@@ -41,11 +41,6 @@ public final class TcpLoops implements AutoCloseable {
     return (IoEventLoopGroup) group;
   }
 
-  /** Adapts any of Netty's event loops. The result counts the failures of its tasks separately. */
-  public static EventLoop adapt(EventExecutor loop) {
-    return new TcpLoop(loop, new TaskFailures(Loggers.get("net")));
-  }
-
   /** Adapts one of the {@link #executors}, for transports that share them. */
   public EventLoop of(EventExecutor loop) {
     return new TcpLoop(loop, failures);

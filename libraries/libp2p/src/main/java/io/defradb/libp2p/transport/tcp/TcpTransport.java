@@ -5,7 +5,6 @@ import io.defradb.libp2p.transport.Pipe;
 import io.defradb.libp2p.transport.Transport;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -14,14 +13,6 @@ import java.util.function.Consumer;
  */
 public final class TcpTransport implements Transport {
   private final TcpSockets sockets;
-
-  /**
-   * Creates a transport. {@code blocking} runs the blocking name resolution; its queue must be
-   * bounded.
-   */
-  public TcpTransport(TcpLoops loops, Executor blocking) {
-    this(new TcpSockets(loops, blocking));
-  }
 
   /** Creates a transport that shares its sockets' event loops with others. */
   public TcpTransport(TcpSockets sockets) {

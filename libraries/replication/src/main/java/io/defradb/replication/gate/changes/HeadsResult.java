@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * The response to a {@link PullRequest.Heads}.
  *
  * @param offered the heads of the documents that the server has and lists to the client
- * @param evicted the documents that the server has evicted; release 0.2.0 names none
+ * @param evicted the documents that the server has evicted
  */
 public record HeadsResult(List<ChainHeads> offered, List<DocId> evicted) {
   public static final HeadsResult EMPTY = new HeadsResult(List.of(), List.of());

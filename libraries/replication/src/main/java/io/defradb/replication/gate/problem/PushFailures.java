@@ -85,7 +85,7 @@ public final class PushFailures {
                   Problem.ofConnection(
                       Notice.RELAY_LIMIT,
                       text
-                          + ". Connect the nodes directly, or upgrade the peer so that it"
+                          + ". Connect the nodes directly, or use a Java node, which"
                           + " fetches large values in parts");
             })
         .orElseGet(() -> Problem.ofConnection(Notice.UNREACHABLE, text));

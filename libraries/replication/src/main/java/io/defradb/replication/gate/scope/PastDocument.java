@@ -38,7 +38,7 @@ final class PastDocument {
         .forEach(field -> heads.put(field.fieldName(), field.heads()));
   }
 
-  /** Also shows the state between the commits of a creation, which earlier releases have shared. */
+  /** Also shows the state between the commits of a creation, which peers may have received. */
   PastDocument includingBareKey() {
     includesBareKey = true;
     return this;

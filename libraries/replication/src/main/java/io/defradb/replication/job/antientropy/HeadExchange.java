@@ -25,7 +25,6 @@ import io.defradb.replication.protocol.headexchange.DocumentFetcher;
 import io.defradb.replication.protocol.headexchange.DocumentSubset;
 import io.defradb.replication.protocol.headexchange.ExchangeProtocol;
 import io.defradb.replication.protocol.headexchange.ExchangeRequest;
-import io.defradb.replication.protocol.headexchange.RangeComparison.HeadDifference;
 import io.defradb.replication.protocol.rpc.ProtocolServer;
 import io.defradb.replication.protocol.topic.SubscribedTopics;
 import io.defradb.schedule.Backoff;
@@ -33,8 +32,6 @@ import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Scheduler;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -99,7 +96,7 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
     return watches;
   }
 
-  /** Returns whether a peer supports the head exchange. Go nodes and version 0.1.0 do not. */
+  /** Returns whether a peer supports the head exchange. Go nodes do not. */
   public static boolean isSupportedBy(Host host, PeerId peer) {
     return host.peers().protocols(peer).contains(ExchangeProtocol.ID);
   }
@@ -260,33 +257,6 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
         .fetch(peer, offer.collectionId(), offer.chains())
         .thenCompose(Fetched::total)
         .thenApply(FetchCount::requireProgress);
-  }
-
-  /**
-   * Returns the documents of a collection that differ from a peer's, sorted by DocID and without
-   * those that the peer may not read. Changes nothing. Fails with COLLECTION_NOT_FOUND if a node
-   * lacks the collection, and with PROTOCOL_NOT_SPOKEN if the peer does not support it.
-   *
-   * @param max maximum number of documents
-   */
-  public CompletionStage<List<HeadDifference>> compare(PeerId peer, String collectionId, int max) {
-    List<HeadDifference> differences = new ArrayList<>();
-    return new CollectionComparison(
-            protocol,
-            gate.access(peer),
-            collectionId,
-            DocumentSubset.ALL,
-            VisibleHeads.Use.PUSH,
-            found -> {
-              differences.addAll(found);
-              return CompletableFuture.completedFuture(differences.size() < max);
-            })
-        .run()
-        .thenApply(done ->
-            differences.stream()
-                .sorted(Comparator.comparing(HeadDifference::docId))
-                .limit(max)
-                .toList());
   }
 
   /** Ends running scans. */

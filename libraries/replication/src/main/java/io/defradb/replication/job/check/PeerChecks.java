@@ -2,7 +2,6 @@ package io.defradb.replication.job.check;
 
 import io.defradb.db.Transaction;
 import io.defradb.db.account.Notice;
-import io.defradb.error.Causes;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
@@ -71,7 +70,7 @@ public final class PeerChecks {
     PeerId self = context.host().id();
     PeerId via = member.equals(self) || context.host().isConnected(member) ? member : hub;
     return (via.equals(self) ? run(request) : delegate(via, request, collection.name()))
-        .exceptionally(failure -> unverified(collection.name(), member, failure));
+        .exceptionally(failure -> failed(collection.name(), failure));
   }
 
   /**
@@ -144,7 +143,7 @@ public final class PeerChecks {
     }
     return new CollectionCheck(context, hub, collection, expected, options)
         .run()
-        .exceptionally(failure -> unverified(collection.name(), hub, failure));
+        .exceptionally(failure -> failed(collection.name(), failure));
   }
 
   private CompletionStage<CheckReport> delegate(
@@ -153,7 +152,7 @@ public final class PeerChecks {
         ? context
             .client()
             .delegate(via, request)
-            .exceptionally(failure -> unverified(collection, via, failure))
+            .exceptionally(failure -> failed(collection, failure))
         : CompletableFuture.completedFuture(silent(collection, via));
   }
 
@@ -161,11 +160,7 @@ public final class PeerChecks {
     return CheckReport.unverified(collection, Cause.SILENT, name(peer) + " is not connected");
   }
 
-  private CheckReport unverified(String collection, PeerId peer, Throwable failure) {
-    if (Causes.hasCode(failure, ErrorCode.PROTOCOL_NOT_SPOKEN)) {
-      return CheckReport.unverified(
-          collection, Cause.OLD_VERSION, name(peer) + " runs a version without checks; upgrade it");
-    }
+  private static CheckReport failed(String collection, Throwable failure) {
     return CheckReport.unverified(collection, Cause.FAILED, KeeperClient.describe(failure));
   }
 

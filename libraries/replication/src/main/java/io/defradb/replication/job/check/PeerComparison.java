@@ -1,9 +1,6 @@
 package io.defradb.replication.job.check;
 
-import io.defradb.error.Causes;
-import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.multiformats.Cid;
 import io.defradb.replication.CheckOptions;
 import io.defradb.replication.CheckReport;
 import io.defradb.replication.CheckReport.Finding;
@@ -11,11 +8,8 @@ import io.defradb.replication.CheckReport.Kind;
 import io.defradb.replication.CheckReport.Side;
 import io.defradb.replication.CheckReport.Unverified.Cause;
 import io.defradb.replication.DocumentDifference;
-import io.defradb.replication.gate.digest.ChainHeads;
-import io.defradb.replication.job.antientropy.HeadExchange;
 import io.defradb.replication.job.antientropy.HeadReports;
 import io.defradb.replication.protocol.headexchange.ExchangeProtocol;
-import io.defradb.replication.protocol.headexchange.RangeComparison.HeadDifference;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -26,10 +20,8 @@ import java.util.concurrent.CompletionStage;
 /**
  * Lists the documents that differ from those of a peer, for {@code p2p compare}. Thread-safe and
  * non-blocking.
- *
- * @param exchange compares the heads alone, with a peer that has no checks
  */
-public record PeerComparison(CheckContext context, PeerChecks checks, HeadExchange exchange) {
+public record PeerComparison(CheckContext context, PeerChecks checks) {
 
   /** Returns the differences that {@link io.defradb.replication.Replication#compare} describes. */
   public CompletionStage<List<DocumentDifference>> compare(
@@ -60,60 +52,11 @@ public record PeerComparison(CheckContext context, PeerChecks checks, HeadExchan
     CompletionStage<List<DocumentDifference>> compared =
         checks
             .compare(peer, collection, new CheckOptions(CheckOptions.Mode.LIST, left))
-            .exceptionallyCompose(failure ->
-                Causes.hasCode(failure, ErrorCode.PROTOCOL_NOT_SPOKEN)
-                    ? compareHeads(peer, collection, left)
-                    : CompletableFuture.failedFuture(failure))
             .thenApply(PeerComparison::differences);
     var lacking =
         DocumentDifference.ofCollection(collection.name(), "the peer does not have the collection");
     return (isRequired ? compared : ExchangeProtocol.unlessUnknown(compared, List.of(lacking)))
         .thenApply(found::addAll);
-  }
-
-  /** Compares with an earlier version, which hides what it has evicted and what only flows up. */
-  private CompletionStage<CheckReport> compareHeads(
-      PeerId peer, CollectionVersion collection, int max) {
-    String id = collection.collectionId();
-    var tally = new Tally(max);
-    if (context.rules().members().sharesRights(peer)) {
-      tally.add(
-          Cause.OLD_VERSION,
-          "the peer runs a version without checks, so the comparison ignores flows and evictions");
-    }
-    return context
-        .unapplied()
-        .request(peer, id, false)
-        .thenCompose(problems ->
-            context
-                .sets()
-                .query(
-                    it -> new UnappliedChanges(it, collection, false).find(problems, any -> true)))
-        .thenCombine(
-            exchange.compare(peer, id, max),
-            (unapplied, differences) -> {
-              for (HeadDifference difference : differences) {
-                Finding finding = finding(difference);
-                Finding notShown = unapplied.remove(finding.docId());
-                tally.add(
-                    notShown == null
-                        ? finding
-                        : UnappliedChanges.withHeads(notShown, finding.there()));
-              }
-              unapplied.values().forEach(tally::add);
-              return tally.report(collection.name(), 0);
-            });
-  }
-
-  private static Finding finding(HeadDifference difference) {
-    boolean isMissing = difference.here().isEmpty() || difference.there().isEmpty();
-    return new Finding(
-        isMissing ? Kind.MISSING : Kind.DIFFERENT,
-        difference.docId().equals(ChainHeads.COLLECTION) ? "" : difference.docId().text(),
-        Side.BOTH,
-        difference.here().stream().map(Cid::toString).toList(),
-        difference.there().stream().map(Cid::toString).toList(),
-        "");
   }
 
   private static List<DocumentDifference> differences(CheckReport report) {

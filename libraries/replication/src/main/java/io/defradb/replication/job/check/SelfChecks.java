@@ -51,7 +51,7 @@ public final class SelfChecks implements ConnectionListener {
   /** A node with flows checks the peers that it follows, and not those that it only serves. */
   @Override
   public void identified(Connection connection, Set<String> protocols) {
-    if (hasChecks(protocols) && !context.rules().flows().hasFlows()) {
+    if (protocols.contains(ExchangeProtocol.CHECK_ID) && !context.rules().flows().hasFlows()) {
       watch(connection.remotePeer());
     }
   }
@@ -70,7 +70,7 @@ public final class SelfChecks implements ConnectionListener {
   }
 
   private CompletionStage<Answer> run(PeerId peer) {
-    if (!hasChecks(context.host().peers().protocols(peer))) {
+    if (!context.host().peers().protocols(peer).contains(ExchangeProtocol.CHECK_ID)) {
       return Answer.NOTHING.now();
     }
     List<CollectionCheck> checks = new ArrayList<>();
@@ -140,10 +140,5 @@ public final class SelfChecks implements ConnectionListener {
           checks.stream().mapToLong(CollectionCheck::countNamed).sum());
       return isComplete ? Answer.SETTLED : Answer.OPEN;
     });
-  }
-
-  /** A repair offers heads by the first version of the protocol. */
-  private static boolean hasChecks(Set<String> protocols) {
-    return protocols.contains(ExchangeProtocol.CHECK_ID) && protocols.contains(ExchangeProtocol.ID);
   }
 }

@@ -1,11 +1,9 @@
 package io.defradb.replication.job.replicator;
 
-import io.defradb.acp.Principal;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
 import io.defradb.db.feed.DocumentFilter;
 import io.defradb.db.log.LogImage;
-import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
@@ -83,20 +81,6 @@ public final class DocumentMatcher {
             .map(LogImage::after)
             .filter(test::matches)
             .isPresent();
-  }
-
-  /** Returns whether a document exists and matches. A deleted document has its last values. */
-  public static boolean matches(
-      Transaction transaction,
-      CollectionVersion collection,
-      DocumentFilter.Test filter,
-      DocId docId) {
-    return transaction
-        .documents(Principal.NODE)
-        .get(collection, docId, true)
-        .filter(
-            document -> filter.predicate().test(name -> document.value(collection.indexOf(name))))
-        .isPresent();
   }
 
   private CompiledFilter compiled(

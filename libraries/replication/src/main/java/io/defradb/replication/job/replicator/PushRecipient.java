@@ -197,7 +197,7 @@ final class PushRecipient implements DocumentSelection.Receiver {
           .addKeyValue("DocID", docId)
           .log(
               "Pushing protected documents. They stay protected on a peer of this version with"
-                  + " the same policy; on a Go node or an earlier release they can become public");
+                  + " the same policy; on a Go node they can become public");
     }
     if (!mayRead && replicators != null) {
       isWithholdingLogged = true;

@@ -26,9 +26,12 @@ public record KeyWarnings(Database database, Warnings warnings, CheckClient chec
     warnings.add(Notice.KEY_FORGOTTEN, collection.name(), docId.text(), Cure.NONE);
   }
 
-  void peerTooOld(PeerId peer, CollectionVersion collection, DocId docId) {
+  void goNode(PeerId peer, CollectionVersion collection, DocId docId) {
     unchecked(
-        collection, docId, "the peer " + peer + " is too old to be asked", "Upgrade the peer");
+        collection,
+        docId,
+        "the peer " + peer + " cannot be asked",
+        "Set a replicator to a Java node");
   }
 
   void noReplicator(CollectionVersion collection, DocId docId) {

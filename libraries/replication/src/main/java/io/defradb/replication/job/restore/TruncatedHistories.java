@@ -213,7 +213,7 @@ public final class TruncatedHistories {
               all.thenComposeAsync(
                   done -> fetchEach(peer, next.getKey(), next.getValue()), workers);
         } else if (isPushed(peer, next.getKey())) {
-          next.getValue().forEach(docId -> warnings.peerTooOld(peer, next.getKey(), docId));
+          next.getValue().forEach(docId -> warnings.goNode(peer, next.getKey(), docId));
         }
       }
     }

@@ -154,7 +154,7 @@ public record DocumentReturns(
             .exceptionally(failure -> null);
   }
 
-  /** Returns whether a source supports {@link #listOwn}. It has come with the checks. */
+  /** Returns whether a source supports {@link #listOwn}. A Go node does not. */
   boolean listsOwn(PeerAddresses source) {
     return host.peers().protocols(source.id()).contains(ExchangeProtocol.CHECK_ID);
   }
@@ -167,7 +167,7 @@ public record DocumentReturns(
             CompletableFuture.failedFuture(
                 new DefraException(
                     ErrorCode.UNAVAILABLE,
-                    "no flow sends the collection to this node, and the peer does not list what this node has written, which release 0.2.0 cannot. Fetch the documents by DocID. "
+                    "no flow sends the collection to this node, and the peer does not list what this node has written. Fetch the documents by DocID. "
                         + KeeperClient.describe(failure))));
   }
 

@@ -25,6 +25,7 @@ public record ExchangeProtocol(
     VisibleHeads heads,
     BiFunction<PeerId, ExchangeRequest.Offer, CompletionStage<Integer>> offers) {
 
+  /** The version by which nodes send all requests but those of a check. */
   public static final String ID = "/defradb-jvm/head-exchange/1.0.0";
 
   /** The version that also has the requests of a check. */

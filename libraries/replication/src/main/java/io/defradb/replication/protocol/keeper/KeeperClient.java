@@ -52,7 +52,7 @@ public record KeeperClient(Host host) {
   /** Returns the message of a stage's failure. */
   public static String describe(Throwable failure) {
     return Causes.hasCode(failure, ErrorCode.PROTOCOL_NOT_SPOKEN)
-        ? "it is a Go node, or older than version 0.2"
+        ? "it is a Go node"
         : String.valueOf(Causes.of(failure).getMessage());
   }
 

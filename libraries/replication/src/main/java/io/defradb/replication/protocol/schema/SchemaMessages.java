@@ -20,7 +20,7 @@ final class SchemaMessages {
   static final int REQUEST_BYTES_MAX = 64 << 10;
   static final int RESPONSE_BYTES_MAX = 16 << 20;
 
-  /** The limit of the releases that do not ask for the compact form. */
+  /** The limit of browser peers, which do not ask for the compact form. */
   private static final int PLAIN_RESPONSE_BYTES_MAX = 4 << 20;
 
   private static final int DEFINITION_BYTES_MIN = 512;
@@ -107,8 +107,7 @@ final class SchemaMessages {
   private static DefraException tooLarge(int bytesMax) {
     return new DefraException(
         ErrorCode.TOO_LARGE,
-        "the types do not fit into one message: name fewer collections"
-            + (bytesMax == PLAIN_RESPONSE_BYTES_MAX ? ", or upgrade the node that pulls them" : ""),
+        "the types do not fit into one message: name fewer collections",
         "MaxBytes",
         bytesMax);
   }

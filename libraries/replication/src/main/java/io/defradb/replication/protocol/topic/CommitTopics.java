@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  * Names, joins and publishes to the pub/sub topics on which nodes announce commits: one for each
  * collection, and one for each individually subscribed document. Nodes in a subnet use separate
  * topics. They announce commits on the common ones, too, but only to peers that do not know
- * subnets: Go nodes, and Java nodes of version 0.1.0. Thread-safe and non-blocking.
+ * subnets: Go nodes. Thread-safe and non-blocking.
  */
 public final class CommitTopics {
   private final RequestReplyTopics topics;

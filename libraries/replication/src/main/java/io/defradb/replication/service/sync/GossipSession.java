@@ -122,8 +122,7 @@ final class GossipSession implements PeerLink.Session {
               Notice.INVALID_FILTER,
               collection.name(),
               "",
-              "the peer cannot filter what it sends. Pull without a filter, or use a Java node of"
-                  + " version 0.2 or later"));
+              "the peer cannot filter what it sends. Pull without a filter, or use a Java node"));
     }
     return false;
   }

@@ -33,7 +33,6 @@ class ReplicatorStateTest {
     }
   }
 
-  /** The record of an unfiltered replicator stays readable by version 0.1.0. */
   @Test
   void givenFilters_whenStored_thenTheyAreReadAndOnlyThenTheVersionIsNew() {
     var filters = new TreeMap<String, CollectionFilter>();
