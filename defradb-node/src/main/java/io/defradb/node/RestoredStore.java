@@ -2,6 +2,7 @@ package io.defradb.node;
 
 import io.defradb.acp.NodeAccess;
 import io.defradb.acp.Principal;
+import io.defradb.acp.PublicDocuments;
 import io.defradb.backup.BackupManifest;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
@@ -82,7 +83,8 @@ public final class RestoredStore implements AutoCloseable {
             true,
             new PolicyText(),
             JsonFilters::parse,
-            () -> {});
+            () -> {},
+            PublicDocuments.REJECTED);
     this.manifest = manifest;
     this.stopped = StoppedDatabase.open(settings, clock, new SecureRandom());
     long seq = stopped.database().lastSeq();

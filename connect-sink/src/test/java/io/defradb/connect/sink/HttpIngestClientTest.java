@@ -116,56 +116,6 @@ class HttpIngestClientTest {
         .hasMessage("no number (INVALID_VALUE)");
   }
 
-  @Test
-  void givenANodeOfAnOlderVersion_whenItDoesNotKnowAMember_thenItIsNoErrorOfTheRecords() {
-    answers(400, "{\"error\":\"unknown member. Name: row\",\"code\":\"INVALID_ARGUMENT\"}");
-    assertThatThrownBy(this::send)
-        .isInstanceOfSatisfying(
-            BatchRejectedException.class,
-            refused -> assertThat(refused.code()).isEqualTo(ErrorCode.PROTOCOL_NOT_SPOKEN))
-        .hasMessageContaining("upgrade it first");
-  }
-
-  @Test
-  void givenANodeThatLacksTheNewestFieldsOfRows_thenItGetsTheBatchWithoutThem() throws Exception {
-    server.removeContext("/api/v0/ingest");
-    server.createContext(
-        "/api/v0/ingest",
-        exchange -> {
-          sent = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-          boolean isUnknown = sent.matches(".*\"(numbers|change|formerVersion)\".*");
-          status = isUnknown ? 400 : 200;
-          send(
-              exchange,
-              isUnknown
-                  ? "{\"error\":\"unknown member. Object: row\",\"code\":\"INVALID_ARGUMENT\"}"
-                  : "{\"feedId\":\"f\",\"offset\":4,\"results\":[]}");
-        });
-    ObjectNode none = JsonNodeFactory.instance.objectNode();
-    var version = new Row.Version("v", "delete", none.deepCopy().put("v", 2));
-    var row =
-        new Row(
-            "id",
-            "",
-            "",
-            Set.of(),
-            Map.of(),
-            Set.of(),
-            Set.of("id"),
-            Set.of(),
-            Set.of(),
-            version,
-            Row.KeyChange.NONE);
-    ObjectNode key = none.deepCopy().put("id", "1.5");
-
-    send(Map.of(), new Operation("delete", "T", null, key, none, none, none, row));
-
-    assertThat(sent).contains("\"row\":{\"keyFormat\":\"id\",\"version\":\"v\"}");
-
-    send(Map.of(), new Operation("upsert", "T", null, key, none, none, none, row));
-    assertThat(sent).as("a mark without a version").contains("\"row\":{\"keyFormat\":\"id\"}");
-  }
-
   /** Otherwise every record would become a dead letter, one after the other. */
   @Test
   void givenAProxyThatRefusesWhateverComes_whenAnswered_thenItIsNoErrorOfTheRecords() {

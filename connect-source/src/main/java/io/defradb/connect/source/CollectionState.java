@@ -42,7 +42,7 @@ record CollectionState(
     Set<SourcePartition> published,
     boolean hasOtherPublisher,
     DerivedFeeds derivedFeeds) {
-  /** The state at a node that does not describe collections. */
+  /** The state of a collection whose description has not been read. */
   static final CollectionState UNKNOWN =
       new CollectionState(
           true,
@@ -112,7 +112,7 @@ record CollectionState(
 
   /**
    * Returns the view of an offset, without its checksum of fields if the current settings give that
-   * checksum. It covers the fields that the collection had then, or in release 0.3.0 all entries.
+   * checksum. It covers the fields that the collection had then, or in older offsets all entries.
    */
   static View withoutFormerChecksum(Lineage stored, SourceSettings settings, String collection) {
     return Stream.of(concerns(collection, stored.revision().fields()), any -> true)

@@ -33,7 +33,7 @@ final class ResumePlan {
    * @param isPartial whether the feed may not report all documents, because the node has evicted
    *     entries, or continues the feed of a backup
    * @param timeSeq the position at {@code snapshot.since.timestamp}, if a partition needs it
-   * @param collections by name; empty at a node that does not describe them
+   * @param collections by name
    */
   record Feed(
       String id,
@@ -43,12 +43,9 @@ final class ResumePlan {
       long timeSeq,
       RestoredFeed restored,
       Map<String, CollectionState> collections) {
-    Feed(String id, long newest, long oldestImage, boolean isPartial) {
-      this(id, newest, oldestImage, isPartial, 0, new RestoredFeed(id, Map.of()), Map.of());
-    }
 
     Feed(String id, long newest, long oldestImage) {
-      this(id, newest, oldestImage, false);
+      this(id, newest, oldestImage, false, 0, new RestoredFeed(id, Map.of()), Map.of());
     }
 
     Feed withTimeSeq(long seq) {

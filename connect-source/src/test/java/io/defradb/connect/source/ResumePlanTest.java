@@ -215,7 +215,11 @@ class ResumePlanTest {
     Map<SourcePartition, SourceOffset> stored =
         Map.of(OLD, streaming("feed", 0).withCompleteAfter(0));
     assertThat(
-            plan(new ResumePlan.Feed("feed", 9, 6, true), false, stored)
+            plan(
+                    new ResumePlan.Feed(
+                        "feed", 9, 6, true, 0, new RestoredFeed("feed", Map.of()), Map.of()),
+                    false,
+                    stored)
                 .streamed()
                 .get(OLD)
                 .completeAfter())

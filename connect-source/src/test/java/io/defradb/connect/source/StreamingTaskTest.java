@@ -515,22 +515,6 @@ class StreamingTaskTest {
     }
   }
 
-  @Test
-  void givenANodeOfTheFirstRelease_whenItsEntriesHaveExpired_thenTheFeedKeepsItsId() {
-    node.on("changes/snapshot", StreamingTaskTest::sendEmptySnapshot);
-    isGone = true;
-    goOnAt(at(9), A);
-
-    List<SourceRecord> records =
-        read(
-            Map.of("snapshot.mode", "when_needed", "collection.include.list", "A"),
-            all -> !ends(all).isEmpty());
-
-    assertThat(ends(records))
-        .as("this node does not say whether it evicts")
-        .containsExactly("feed=f seq=9 shard=0/1 continues= complete=false sole=true");
-  }
-
   /** The drops are at 10 and at 11, and the stream stays at 10 for three further checks. */
   @Test
   void givenASecondDrop_whileTheStreamApproachesTheFirst_thenTheSnapshotFollowsBoth() {
@@ -764,7 +748,8 @@ class StreamingTaskTest {
   private void changes(HttpExchange call) throws IOException {
     if (isGone) {
       isGone = false;
-      FakeNode.send(call, 410, "{\"error\":\"no longer kept\",\"code\":\"FEED_GONE\"}");
+      FakeNode.send(
+          call, 410, "{\"error\":\"the next entries have expired\",\"code\":\"FEED_GONE\"}");
     } else if (failuresOfChanges.getAndDecrement() > 0) {
       FakeNode.send(call, 500, "{\"error\":\"disk\",\"code\":\"STORAGE_FAILED\"}");
     } else {

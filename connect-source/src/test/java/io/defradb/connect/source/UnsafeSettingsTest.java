@@ -80,7 +80,7 @@ class UnsafeSettingsTest {
   }
 
   @Test
-  void givenFilteredCommits_thenTheyStayValidAsInEarlierReleases() {
+  void givenFilteredCommits_thenTheyAreValid() {
     String settings = "output.format=commit collection.filter={\"A\":{}}";
 
     assertThat(errors(settings)).isEmpty();

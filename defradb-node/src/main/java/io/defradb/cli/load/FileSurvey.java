@@ -455,7 +455,7 @@ public final class FileSurvey {
               names.contains(field.name()) && field.kind() == FieldKind.DECIMAL
                   ? new Field(field.name(), FieldKind.STRING, null)
                   : field);
-      return new Target(collection, fields, key, List.of());
+      return new Target(collection, fields, key, List.of(), "", Map.of(), List.of());
     }
     var rowId = new Field(ROW_ID, FieldKind.STRING, null);
     if (!fields.contains(rowId)) {
@@ -464,7 +464,7 @@ public final class FileSurvey {
       }
       fields.add(rowId);
     }
-    return new Target(collection, fields, List.of(), List.of(ROW_ID));
+    return new Target(collection, fields, List.of(), List.of(ROW_ID), "", Map.of(), List.of());
   }
 
   private static boolean isMongoId(Field field) {

@@ -43,11 +43,6 @@ public record Target(
 
   private static final String GENERATION = "generation";
 
-  /** Describes a collection that an import creates. */
-  Target(String name, List<Field> fields, List<String> key, List<String> generated) {
-    this(name, fields, key, generated, "", Map.of(), List.of());
-  }
-
   /** Reads an item of {@code GET /collections}, given as JSON input. Throws for a view. */
   public static Target of(@Nullable Object description) {
     Object version = get(description, "version");

@@ -125,7 +125,7 @@ public final class OpenIdProvider implements AutoCloseable {
   }
 
   OidcClient client() {
-    return new OidcClient(URI.create(issuer() + "/token"), "program", "a secret", "api");
+    return new OidcClient(URI.create(issuer() + "/token"), "program", "a secret", "api", "");
   }
 
   @Override

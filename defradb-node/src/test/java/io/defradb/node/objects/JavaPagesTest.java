@@ -4,17 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.node.DefraNode;
 import io.defradb.node.testing.TestNodes;
+import io.defradb.testing.JavaCommand;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.regex.Matcher;
+import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs the programs on the manual's pages about objects and the client. */
+/** Runs the programs on the manual's pages about objects, sync and the client. */
 @Tag("slow")
 class JavaPagesTest {
   @TempDir Path root;
@@ -26,25 +30,64 @@ class JavaPagesTest {
   })
   void givenTheProgramOfAPage_whenItRuns_thenItPrintsWhatItStored(String page, String expected)
       throws Exception {
-    Matcher program =
-        Pattern.compile("(?s)```java\n(.*?)```")
-            .matcher(Files.readString(Path.of("../docs", page)));
-    assertThat(program.find()).isTrue();
-    Path source = Files.writeString(root.resolve("Program.java"), program.group(1));
-    String java = ProcessHandle.current().info().command().orElseThrow();
     try (DefraNode node = DefraNode.start(TestNodes.inMemory(root))) {
-      Process process =
-          new ProcessBuilder(
-                  java,
-                  "-XX:TieredStopAtLevel=1",
-                  "-cp",
-                  System.getProperty("java.class.path"),
-                  source.toString(),
-                  "http://127.0.0.1:" + node.httpAddress().getPort())
-              .redirectErrorStream(true)
-              .start();
-      assertThat(process.getInputStream()).asString(StandardCharsets.UTF_8).contains(expected);
-      assertThat(process.waitFor()).isZero();
+      assertThat(run(examples(page), node)).contains(expected);
     }
+  }
+
+  @Test
+  void givenTheStatementsOfThePageAboutSync_whenTheyRun_thenTheHubHasTheObject() throws Exception {
+    String program =
+        """
+        import io.defradb.client.DefraClient;
+        import io.defradb.embedded.EmbeddedDatabase;
+        import io.defradb.objects.Id;
+
+        public record Inspection(@Id String id) {}
+
+        void main(String[] arguments) throws Exception {
+          try (var hub = DefraClient.connect(arguments[0]);
+              var db = EmbeddedDatabase.open(Path.of("device"))) {
+            var atHub = hub.collection(Inspection.class);
+            var inspections = db.collection(Inspection.class);
+            inspections.save(new Inspection("roof"));
+            %s
+            IO.println("at the hub: " + atHub.count());
+          }
+        }
+        """;
+    try (DefraNode node = DefraNode.start(TestNodes.networked(root.resolve("hub"), List.of()))) {
+      String statements =
+          examples("reference/java/sync.md")
+              .replace("/dns4/hub.example.org/tcp/9171", node.peerAddresses().getFirst());
+      assertThat(statements).doesNotContain("example.org");
+
+      assertThat(run(program.formatted(statements), node)).contains("at the hub: 1");
+    }
+  }
+
+  private static String examples(String page) throws IOException {
+    return Pattern.compile("(?s)```java\n(.*?)```")
+        .matcher(Files.readString(Path.of("../docs", page)))
+        .results()
+        .map(example -> example.group(1))
+        .collect(Collectors.joining());
+  }
+
+  /** Runs a program with the node's URL as its argument, and returns its output. */
+  private String run(String program, DefraNode node) throws Exception {
+    Path source = Files.writeString(root.resolve("Program.java"), program);
+    List<String> words =
+        JavaCommand.of(
+            "-XX:TieredStopAtLevel=1",
+            "-cp",
+            System.getProperty("java.class.path"),
+            source.toString(),
+            node.url().toString());
+    Process process =
+        new ProcessBuilder(words).directory(root.toFile()).redirectErrorStream(true).start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(process.waitFor()).as(output).isZero();
+    return output;
   }
 }

@@ -12,6 +12,7 @@ import io.defradb.node.testing.Findings;
 import io.defradb.node.testing.Person;
 import io.defradb.node.testing.TestNodes;
 import io.defradb.testing.FreePorts;
+import io.defradb.testing.JavaCommand;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.http.HttpResponse;
@@ -57,11 +58,8 @@ final class NodeProcess implements AutoCloseable {
 
   /** Prepares a process that runs {@code defradb} with these arguments. */
   static ProcessBuilder command(List<String> arguments) {
-    var words = new ArrayList<String>();
-    words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    words.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx512m"));
-    words.add("--enable-native-access=ALL-UNNAMED");
-    words.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
+    List<String> words =
+        JavaCommand.running(Main.class, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx512m");
     words.addAll(arguments);
     return new ProcessBuilder(words);
   }

@@ -24,11 +24,6 @@ public record OidcClient(URI tokenUrl, String id, String secret, String scope, S
     }
   }
 
-  /** Creates a client that requests no audience. */
-  public OidcClient(URI tokenUrl, String id, String secret, String scope) {
-    this(tokenUrl, id, secret, scope, "");
-  }
-
   /**
    * Returns the access tokens for {@link ClientSettings#bearerToken}.
    *

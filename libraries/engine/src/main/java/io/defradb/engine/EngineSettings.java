@@ -31,27 +31,6 @@ public record EngineSettings(
     Retention.Filters filters,
     Runnable afterLoad,
     PublicDocuments publicDocuments) {
-  /** Creates settings that reject public documents. */
-  public EngineSettings(
-      StoreLocation location,
-      Durability durability,
-      @Nullable Bytes encryptionKey,
-      @Nullable Signer signer,
-      boolean hasPolicies,
-      PolicyParser policyParser,
-      Retention.Filters filters,
-      Runnable afterLoad) {
-    this(
-        location,
-        durability,
-        encryptionKey,
-        signer,
-        hasPolicies,
-        policyParser,
-        filters,
-        afterLoad,
-        PublicDocuments.REJECTED);
-  }
 
   /** Does not show the keys. */
   @Override

@@ -40,32 +40,6 @@ public record CollectionField(
   /** The reason of {@code @deprecated} without an argument, as GraphQL specifies it. */
   public static final String DEFAULT_DEPRECATION = "No longer supported";
 
-  /** Creates a field that is not deprecated. */
-  public CollectionField(
-      String name,
-      SchemaFieldKind kind,
-      CrdtType crdt,
-      @Nullable String relationName,
-      boolean isPrimary,
-      boolean isInSchema,
-      boolean isPatched,
-      @Nullable Value defaultValue,
-      int sizeRequired,
-      boolean isPairable) {
-    this(
-        name,
-        kind,
-        crdt,
-        relationName,
-        isPrimary,
-        isInSchema,
-        isPatched,
-        defaultValue,
-        sizeRequired,
-        isPairable,
-        null);
-  }
-
   /** Creates a field that is not pairable. */
   public CollectionField(
       String name,
@@ -87,7 +61,8 @@ public record CollectionField(
         isPatched,
         defaultValue,
         sizeRequired,
-        false);
+        false,
+        null);
   }
 
   /** Returns whether documents of this collection store a value for the field. */

@@ -118,39 +118,6 @@ public record CollectionVersion(
     }
   }
 
-  /** Creates a version without field numbers, key and generated fields. */
-  public CollectionVersion(
-      String name,
-      String versionId,
-      String collectionId,
-      List<Source> sources,
-      List<CollectionField> fields,
-      List<IndexDescription> indexes,
-      @Nullable Policy policy,
-      boolean isActive,
-      boolean isMaterialized,
-      boolean isBranchable,
-      boolean isEmbeddedOnly,
-      List<VectorEmbedding> vectorEmbeddings,
-      Schema schema) {
-    this(
-        name,
-        versionId,
-        collectionId,
-        sources,
-        fields,
-        indexes,
-        policy,
-        isActive,
-        isMaterialized,
-        isBranchable,
-        isEmbeddedOnly,
-        vectorEmbeddings,
-        schema,
-        List.of(),
-        DocumentIdentity.NONE);
-  }
-
   /** Returns the number in stored records of the field at a position. */
   public int fieldNumber(int position) {
     return fieldNumbers.isEmpty() ? position : fieldNumbers.get(position);

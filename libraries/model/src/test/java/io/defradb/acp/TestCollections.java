@@ -1,6 +1,7 @@
 package io.defradb.acp;
 
 import io.defradb.schema.CollectionVersion;
+import io.defradb.schema.DocumentIdentity;
 import io.defradb.schema.Schema;
 import java.util.List;
 
@@ -22,6 +23,8 @@ final class TestCollections {
         false,
         false,
         List.of(),
-        new Schema("version", "collection", "Users", List.of()));
+        new Schema("version", "collection", "Users", List.of()),
+        List.of(),
+        DocumentIdentity.NONE);
   }
 }

@@ -21,6 +21,8 @@ public final class PlainCollection {
         false,
         false,
         List.of(),
-        new Schema(id, id, name, List.of()));
+        new Schema(id, id, name, List.of()),
+        List.of(),
+        DocumentIdentity.NONE);
   }
 }

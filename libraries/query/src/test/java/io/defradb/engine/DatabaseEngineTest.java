@@ -3,6 +3,7 @@ package io.defradb.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.acp.Principal;
+import io.defradb.acp.PublicDocuments;
 import io.defradb.db.DocumentWriter;
 import io.defradb.db.Transaction;
 import io.defradb.db.ValueRange;
@@ -201,7 +202,8 @@ class DatabaseEngineTest {
             false,
             new PolicyText(),
             JsonFilters::parse,
-            () -> {});
+            () -> {},
+            PublicDocuments.REJECTED);
     return DatabaseEngine.open(
         location().openFiles(), settings, new EventBus(), InstantSource.system(), random);
   }

@@ -34,11 +34,6 @@ public final class SourceMetrics implements AutoCloseable {
                 names.of(TYPE, "snapshot"), snapshot, SnapshotMXBean.class));
   }
 
-  /** Registers the same values as plugin metrics, which workers before Kafka 4.1 do not support. */
-  public void showIn(SourceTaskContext context) {
-    showIn(context, Map.of());
-  }
-
   /** Registers the plugin metrics with tags, which distinguish the hub groups of one task. */
   public void showIn(SourceTaskContext context, Map<String, String> tags) {
     try {

@@ -16,7 +16,6 @@ public record Notification(
     String id, String aggregateType, String type, Map<String, String> data, long timestamp) {
   public static final String INITIAL_SNAPSHOT = "Initial Snapshot";
   public static final String INCREMENTAL_SNAPSHOT = "Incremental Snapshot";
-  public static final String STREAMING = "Streaming";
 
   public Notification {
     data = Map.copyOf(data);

@@ -31,20 +31,6 @@ public final class Resharding {
   private final long oldest;
   private final Function<SourcePartition, @Nullable SourceOffset> begin;
 
-  /**
-   * @param stored offsets for all shard counts
-   * @param feedId ID of the node's current feed
-   * @param oldest offsets before this number have expired; 0 = none
-   * @param begin start of a partition that was never read; {@code null} = where the others are
-   */
-  public Resharding(
-      Map<SourcePartition, SourceOffset> stored,
-      String feedId,
-      long oldest,
-      Function<SourcePartition, @Nullable SourceOffset> begin) {
-    this(stored, stored, feedId, oldest, begin);
-  }
-
   /** Converts offsets that were translated between hubs. Checksums are those of the stored ones. */
   public Resharding(
       Map<SourcePartition, SourceOffset> stored,

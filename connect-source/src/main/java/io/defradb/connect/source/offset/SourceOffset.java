@@ -243,11 +243,6 @@ public sealed interface SourceOffset {
       return new Snapshotting(feedId, parts, lastDocId, deletedAfter, mark, other);
     }
 
-    /** Returns a later position in the same snapshot. */
-    public Snapshotting readTo(SnapshotParts parts, String lastDocId) {
-      return new Snapshotting(feedId, parts, lastDocId, deletedAfter, mark, lineage);
-    }
-
     public Snapshotting marked(@Nullable Mark other) {
       return new Snapshotting(feedId, parts, lastDocId, deletedAfter, other, lineage);
     }

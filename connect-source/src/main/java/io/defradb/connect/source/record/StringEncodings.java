@@ -10,7 +10,7 @@ import java.util.StringJoiner;
  * setting. Iceberg tables store the names of these encodings, so they must not change.
  */
 final class StringEncodings {
-  /** The parameter of the row's schema. It is always set, unlike in the events of the releases. */
+  /** The parameter of the row's schema. It is always set. */
   static final String PARAMETER = "defradb.encodings";
 
   /** Four digits show another salt or algorithm, and are too few to confirm a guessed salt. */

@@ -74,19 +74,6 @@ public record ChangeFilter(
     return !docIds.isEmpty() || !docIdsExcluded.isEmpty();
   }
 
-  /** Returns this filter with other conditions on values. */
-  public ChangeFilter withMatching(String filters) {
-    return new ChangeFilter(
-        fieldsIncluded,
-        fieldsExcluded,
-        docIds,
-        docIdsExcluded,
-        origins,
-        skippedOps,
-        filters,
-        isUnchangedSkipped);
-  }
-
   public boolean hasDocument(String docId) {
     return (docIds.isEmpty() || docIds.contains(docId)) && !docIdsExcluded.contains(docId);
   }

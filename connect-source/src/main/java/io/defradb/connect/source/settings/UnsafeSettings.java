@@ -101,10 +101,7 @@ public final class UnsafeSettings {
     }
   }
 
-  /**
-   * Earlier releases accept this combination, and a standalone worker validates its connectors at
-   * each start, so an error would stop it after an upgrade.
-   */
+  /** Only warns, because an error would stop a standalone worker at its next start. */
   private void warnOfFilteredCommits() {
     if (settings.format() == OutputFormat.COMMIT && !settings.filter().matching().isEmpty()) {
       LOG.warn(

@@ -50,21 +50,6 @@ public record Signal(
     collections = List.copyOf(collections);
   }
 
-  /** Creates a signal that names no documents. */
-  public Signal(
-      String id,
-      Type type,
-      List<String> collections,
-      String message,
-      Map<String, List<JsonNode>> conditions) {
-    this(id, type, collections, message, conditions, NamedDocuments.NONE);
-  }
-
-  /** Creates a signal without conditions. */
-  public Signal(String id, Type type, List<String> collections, String message) {
-    this(id, type, collections, message, Map.of());
-  }
-
   /**
    * Parses a signal. Returns empty for an invalid one, which is logged: a mistake must not stop the
    * source.

@@ -44,7 +44,14 @@ class SignalReaderTest {
       assertThat(Signal.parse(lines.get(0))).isEmpty();
       assertThat(Signal.parse("no JSON")).isEmpty();
       assertThat(Signal.parse(lines.get(1)))
-          .contains(new Signal("2", Signal.Type.PAUSE_SNAPSHOT, List.of("User"), ""));
+          .contains(
+              new Signal(
+                  "2",
+                  Signal.Type.PAUSE_SNAPSHOT,
+                  List.of("User"),
+                  "",
+                  Map.of(),
+                  NamedDocuments.NONE));
       assertThat(channel.poll()).isEmpty();
     }
   }
@@ -92,7 +99,14 @@ class SignalReaderTest {
         {"id":"3","type":"execute-snapshot","data":{"data-collections":["User"],%s}}\
         """;
     assertThat(Signal.parse(signal.formatted("\"type\":\"BLOCKING\"")))
-        .contains(new Signal("3", Signal.Type.EXECUTE_SNAPSHOT, List.of("User"), ""));
+        .contains(
+            new Signal(
+                "3",
+                Signal.Type.EXECUTE_SNAPSHOT,
+                List.of("User"),
+                "",
+                Map.of(),
+                NamedDocuments.NONE));
     assertThat(Signal.parse(signal.formatted("\"additional-conditions\":[]"))).isPresent();
     assertThat(Signal.parse(signal.formatted("\"additional-conditions\":[{\"filter\":\"n=1\"}]")))
         .isEmpty();
@@ -110,7 +124,14 @@ class SignalReaderTest {
     String signal =
         "{\"id\":\"4\",\"type\":\"execute-snapshot\",\"data\":{\"data-collections\":\"User\"}}";
     assertThat(Signal.parse(signal))
-        .contains(new Signal("4", Signal.Type.EXECUTE_SNAPSHOT, List.of("User"), ""));
+        .contains(
+            new Signal(
+                "4",
+                Signal.Type.EXECUTE_SNAPSHOT,
+                List.of("User"),
+                "",
+                Map.of(),
+                NamedDocuments.NONE));
   }
 
   @Test
@@ -176,7 +197,9 @@ class SignalReaderTest {
             return !received.isEmpty();
           });
       assertThat(received)
-          .containsExactly(new Signal("1", Signal.Type.EXECUTE_SNAPSHOT, List.of(), ""));
+          .containsExactly(
+              new Signal(
+                  "1", Signal.Type.EXECUTE_SNAPSHOT, List.of(), "", Map.of(), NamedDocuments.NONE));
     }
     await().until(() -> !server.isRegistered(name));
   }

@@ -31,9 +31,6 @@ public final class OneShotClient {
    */
   public record Opened(int status, InputStream body, boolean isEventStream)
       implements AutoCloseable {
-    public Opened(int status, InputStream body) {
-      this(status, body, false);
-    }
 
     @Override
     public void close() throws IOException {

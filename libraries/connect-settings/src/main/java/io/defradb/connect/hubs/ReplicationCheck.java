@@ -24,9 +24,7 @@ public final class ReplicationCheck {
         if (e.code().category().isRetryable() || e.status() >= 500) {
           throw e;
         }
-        return e.status() == 404
-            ? hub + " is older than this connector, so upgrade it first"
-            : hub + " does not list its replicas: " + e.getMessage();
+        return hub + " does not list its replicas: " + e.getMessage();
       }
     }
     for (int from = 0; from < hubs.size(); from++) {

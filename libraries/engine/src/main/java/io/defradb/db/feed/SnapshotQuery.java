@@ -30,18 +30,8 @@ public record SnapshotQuery(
     collections = List.copyOf(collections);
   }
 
-  /** Selects documents without a view. */
-  public SnapshotQuery(
-      List<String> collections,
-      Shard shard,
-      @Nullable After after,
-      long deletedAfter,
-      DocumentFilter filter) {
-    this(collections, shard, after, deletedAfter, filter, null);
-  }
-
   /** Selects all documents except deleted ones. */
   public SnapshotQuery(List<String> collections, Shard shard, @Nullable After after) {
-    this(collections, shard, after, Long.MAX_VALUE, DocumentFilter.NONE);
+    this(collections, shard, after, Long.MAX_VALUE, DocumentFilter.NONE, null);
   }
 }

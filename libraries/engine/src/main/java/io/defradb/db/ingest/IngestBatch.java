@@ -37,34 +37,12 @@ public record IngestBatch(
     operations = List.copyOf(operations);
   }
 
-  /** Creates a batch for a single node. */
-  public IngestBatch(
-      SourcePartition partition,
-      boolean isAdopting,
-      List<IngestOperation> operations,
-      OptionalLong upTo,
-      String digest,
-      String feedId,
-      long after) {
-    this(partition, isAdopting, operations, upTo, digest, feedId, after, null, false);
-  }
-
-  /** Creates a batch for any node and any stored position. */
-  public IngestBatch(
-      SourcePartition partition,
-      boolean isAdopting,
-      List<IngestOperation> operations,
-      OptionalLong upTo,
-      String digest) {
-    this(partition, isAdopting, operations, upTo, digest, "", -1);
-  }
-
   /** Creates a batch without a digest. */
   public IngestBatch(
       SourcePartition partition,
       boolean isAdopting,
       List<IngestOperation> operations,
       OptionalLong upTo) {
-    this(partition, isAdopting, operations, upTo, "");
+    this(partition, isAdopting, operations, upTo, "", "", -1, null, false);
   }
 }

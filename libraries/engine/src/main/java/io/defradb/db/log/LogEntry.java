@@ -49,46 +49,6 @@ public record LogEntry(
     List<Conflict> conflicts,
     @Nullable String user) {
 
-  /** Creates an entry without a user. */
-  public LogEntry(
-      long seq,
-      int txnIndex,
-      int txnSize,
-      Kind kind,
-      Op op,
-      @Nullable Cid cid,
-      @Nullable DocId docId,
-      String schemaVersionId,
-      List<String> fields,
-      long height,
-      List<Cid> heads,
-      Instant time,
-      Origin origin,
-      @Nullable String signer,
-      boolean isDeleted,
-      boolean isWaitingForKey,
-      List<Conflict> conflicts) {
-    this(
-        seq,
-        txnIndex,
-        txnSize,
-        kind,
-        op,
-        cid,
-        docId,
-        schemaVersionId,
-        fields,
-        height,
-        heads,
-        time,
-        origin,
-        signer,
-        isDeleted,
-        isWaitingForKey,
-        conflicts,
-        null);
-  }
-
   /**
    * Creates an entry for changed permissions on a document with these {@code heads}. The sequence
    * number is assigned when the transaction commits.
@@ -149,7 +109,8 @@ public record LogEntry(
         null,
         false,
         false,
-        List.of());
+        List.of(),
+        null);
   }
 
   /** The subject of an entry. The ordinals are stored. */

@@ -34,21 +34,11 @@ public record MergeRequest(
     Map<Cid, Block> decoded,
     Principal assumedAuthor,
     @Nullable DocumentSummary summary) {
-  /** Creates a request without a summary. */
-  public MergeRequest(
-      String collectionId,
-      @Nullable DocId docId,
-      Cid cid,
-      String peerId,
-      Map<Cid, Bytes> fetched,
-      Principal assumedAuthor) {
-    this(collectionId, docId, cid, peerId, fetched, Map.of(), assumedAuthor, null);
-  }
 
   /** Creates a request from an unauthenticated peer. */
   public MergeRequest(
       String collectionId, @Nullable DocId docId, Cid cid, String peerId, Map<Cid, Bytes> fetched) {
-    this(collectionId, docId, cid, peerId, fetched, Principal.ANONYMOUS);
+    this(collectionId, docId, cid, peerId, fetched, Map.of(), Principal.ANONYMOUS, null);
   }
 
   /** Creates a request that retries a pending commit. */
@@ -59,7 +49,9 @@ public record MergeRequest(
         pendingCommit.cid(),
         pendingCommit.peerId(),
         Map.of(),
-        pendingCommit.isTrusted() ? Principal.NODE : Principal.ANONYMOUS);
+        Map.of(),
+        pendingCommit.isTrusted() ? Principal.NODE : Principal.ANONYMOUS,
+        null);
   }
 
   MergeRequest ofDocument(@Nullable DocId actual) {

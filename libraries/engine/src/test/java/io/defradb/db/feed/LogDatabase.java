@@ -81,7 +81,8 @@ final class LogDatabase implements Database {
               null,
               false,
               false,
-              List.of());
+              List.of(),
+              null);
       var frame = new FrameWriter();
       frame.add(seq, List.of(entry), 0, List.of(), false);
       batch.put(LogKeys.ENTRIES, LogKeys.seq(seq), frame.finish(seq));

@@ -72,7 +72,8 @@ class LogCodecPropertyTest {
         random.nextBoolean() ? null : "did:key:z6Mk",
         random.nextBoolean(),
         random.nextBoolean(),
-        conflicts(random));
+        conflicts(random),
+        null);
   }
 
   private static List<Conflict> conflicts(Random random) {

@@ -1,6 +1,7 @@
 package io.defradb.fleet.rollout;
 
 import io.defradb.acp.Principal;
+import io.defradb.acp.PublicDocuments;
 import io.defradb.db.Catalog;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
@@ -192,7 +193,8 @@ public record Rollout(Database database, boolean movesDocuments) {
             true,
             new PolicyText(),
             JsonFilters::parse,
-            () -> {});
+            () -> {},
+            PublicDocuments.REJECTED);
     try (DatabaseEngine empty =
             DatabaseEngine.open(
                 StoreLocation.MEMORY.openFiles(),

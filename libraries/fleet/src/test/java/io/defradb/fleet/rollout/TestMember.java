@@ -1,6 +1,7 @@
 package io.defradb.fleet.rollout;
 
 import io.defradb.acp.Principal;
+import io.defradb.acp.PublicDocuments;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.Transaction;
 import io.defradb.ddl.CollectionEditor;
@@ -36,7 +37,8 @@ final class TestMember implements AutoCloseable {
               true,
               new PolicyText(),
               JsonFilters::parse,
-              () -> {}),
+              () -> {},
+              PublicDocuments.REJECTED),
           new EventBus(),
           InstantSource.system(),
           new SecureRandom());

@@ -3,6 +3,7 @@ package io.defradb.schema.change;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.schema.CollectionVersion;
+import io.defradb.schema.DocumentIdentity;
 import io.defradb.schema.Schema;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,6 +98,8 @@ public final class Migration {
         false,
         false,
         List.of(),
-        new Schema("", "", "", List.of()));
+        new Schema("", "", "", List.of()),
+        List.of(),
+        DocumentIdentity.NONE);
   }
 }

@@ -4,6 +4,7 @@ import io.defradb.crdt.CrdtType;
 import io.defradb.document.FieldKind;
 import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
+import io.defradb.schema.DocumentIdentity;
 import io.defradb.schema.Schema;
 import io.defradb.schema.SchemaField;
 import io.defradb.schema.SchemaFieldKind;
@@ -199,7 +200,9 @@ final class DraftCompletion {
         draft.isBranchable(),
         draft.isEmbeddedOnly(),
         draft.vectorEmbeddings(),
-        schema);
+        schema,
+        List.of(),
+        DocumentIdentity.NONE);
   }
 
   private static CollectionField collectionField(

@@ -10,6 +10,7 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
+import io.defradb.schema.DocumentIdentity;
 import io.defradb.schema.IndexDescription;
 import io.defradb.schema.Schema;
 import io.defradb.schema.SchemaField;
@@ -76,7 +77,9 @@ class CollectionVersionCodecTest {
         true,
         List.of(new CollectionVersion.VectorEmbedding("v", List.of("a"), "ollama", "m", "u", "t")),
         new Schema(
-            "bafkr", "bafkv", "User", List.of(new SchemaField("json", scalar, CrdtType.LWW))));
+            "bafkr", "bafkv", "User", List.of(new SchemaField("json", scalar, CrdtType.LWW))),
+        List.of(),
+        DocumentIdentity.NONE);
   }
 
   private static CollectionField field(

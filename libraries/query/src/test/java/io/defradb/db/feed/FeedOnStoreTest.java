@@ -300,7 +300,8 @@ class FeedOnStoreTest {
 
   private List<JsonNode> snapshot(long deletedAfter) {
     var query =
-        new SnapshotQuery(List.of("User"), Shard.ALL, null, deletedAfter, DocumentFilter.NONE);
+        new SnapshotQuery(
+            List.of("User"), Shard.ALL, null, deletedAfter, DocumentFilter.NONE, null);
     var lines = new Collected(Integer.MAX_VALUE);
     try (SnapshotReader reader = feed.snapshot(query, Principal.ANONYMOUS)) {
       assertThat(reader.read(lines, Long.MAX_VALUE)).isFalse();

@@ -65,7 +65,8 @@ class UnknownVersionTest {
   /** Returns the only document of a snapshot. */
   private static String snapshot(Replica replica) {
     var query =
-        new SnapshotQuery(List.of("User"), Shard.ALL, null, Long.MAX_VALUE, DocumentFilter.NONE);
+        new SnapshotQuery(
+            List.of("User"), Shard.ALL, null, Long.MAX_VALUE, DocumentFilter.NONE, null);
     List<String> lines = new ArrayList<>();
     try (SnapshotReader reader = open(replica).snapshot(query, Principal.ANONYMOUS)) {
       reader.read(into(lines), Long.MAX_VALUE);

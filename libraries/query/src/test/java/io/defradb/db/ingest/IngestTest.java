@@ -94,7 +94,8 @@ class IngestTest {
   }
 
   private static IngestBatch forFeed(String feedId) {
-    return new IngestBatch(ORDERS, false, List.of(), OptionalLong.of(7), "", feedId, -1);
+    return new IngestBatch(
+        ORDERS, false, List.of(), OptionalLong.of(7), "", feedId, -1, null, false);
   }
 
   /** The sender would continue after the reported position and never send the rest again. */
@@ -111,7 +112,8 @@ class IngestTest {
   }
 
   private static IngestBatch after(long offset) {
-    return new IngestBatch(ORDERS, false, List.of(), OptionalLong.of(70), "", "", offset);
+    return new IngestBatch(
+        ORDERS, false, List.of(), OptionalLong.of(70), "", "", offset, null, false);
   }
 
   @AfterEach
@@ -623,7 +625,8 @@ class IngestTest {
 
   private void digest(long upTo, String digest) {
     ingest.apply(
-        new IngestBatch(ORDERS, false, List.of(), OptionalLong.of(upTo), digest),
+        new IngestBatch(
+            ORDERS, false, List.of(), OptionalLong.of(upTo), digest, "", -1, null, false),
         Principal.ANONYMOUS);
   }
 

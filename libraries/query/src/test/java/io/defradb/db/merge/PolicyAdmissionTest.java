@@ -89,7 +89,15 @@ class PolicyAdmissionTest {
     Cid tip = tip(from);
     return queue
         .submit(
-            new MergeRequest(node.collectionId("Note"), docId, tip, "peer", from.below(tip), peer))
+            new MergeRequest(
+                node.collectionId("Note"),
+                docId,
+                tip,
+                "peer",
+                from.below(tip),
+                Map.of(),
+                peer,
+                null))
         .join();
   }
 

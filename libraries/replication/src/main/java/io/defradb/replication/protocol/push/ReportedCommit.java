@@ -40,6 +40,7 @@ record ReportedCommit(
   }
 
   MergeRequest merge(Map<Cid, Bytes> fetched) {
-    return new MergeRequest(collectionId, docId, cid, owner.toString(), fetched, assumedAuthor);
+    return new MergeRequest(
+        collectionId, docId, cid, owner.toString(), fetched, Map.of(), assumedAuthor, null);
   }
 }

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
@@ -63,7 +64,9 @@ class PendingCommitSearchTest {
             commits.get(commits.size() - 1),
             sender.id().toString(),
             commits.stream().collect(Collectors.toMap(cid -> cid, there::raw)),
-            Principal.ANONYMOUS);
+            Map.of(),
+            Principal.ANONYMOUS,
+            null);
     assertThat(merges.submit(request).join()).isInstanceOf(MergeOutcome.MissingBlocks.class);
   }
 
