@@ -7,6 +7,7 @@ import io.defradb.db.Transaction;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.http.body.JsonRecords;
+import io.defradb.http.body.RecordShapes;
 import io.defradb.json.JsonMembers;
 import io.defradb.json.JsonShape;
 import io.defradb.json.MemberCheck;
@@ -154,7 +155,7 @@ public final class HttpCall {
 
   /** Reads the body as its record, with the checks of {@link #bodyJson(JsonShape)}. */
   public <T extends Record> T bodyJson(Class<T> record) {
-    return JsonRecords.read(bodyJson(), record);
+    return JsonRecords.read(bodyJson(RecordShapes.of(record)).object(), record);
   }
 
   /** Returns whether the client is on the node's machine, without a proxy. */

@@ -25,10 +25,7 @@ import io.defradb.document.DocId;
 import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
-import io.defradb.json.JsonShape;
-import io.defradb.json.MemberCheck;
 import io.defradb.multiformats.Cid;
-import io.defradb.v019.json.JsonBody;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Locale;
@@ -63,14 +60,8 @@ public final class JsonRecords {
 
   private JsonRecords() {}
 
-  /**
-   * Reads the record of a request. A wrong type is an INVALID_JSON, and what {@link MemberCheck}
-   * rejects is an INVALID_ARGUMENT.
-   */
-  public static <T extends Record> T read(JsonNode json, Class<T> record) {
-    JsonShape shape = RecordShapes.of(record);
-    JsonNode object = JsonBody.DECODER.read(json, shape).object();
-    MemberCheck.require(object, shape);
+  /** Reads the record of a request, from an object that fits its {@link RecordShapes shape}. */
+  public static <T extends Record> T read(JsonNode object, Class<T> record) {
     try {
       return MAPPER.treeToValue(object, record);
     } catch (JsonProcessingException mismatch) { // Its message has class names and given values.

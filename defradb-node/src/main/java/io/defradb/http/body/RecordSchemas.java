@@ -7,12 +7,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.document.DocId;
+import io.defradb.json.JsonTrees;
 import io.defradb.json.Required;
 import io.defradb.json.SchemaKeywords;
 import io.defradb.multiformats.Cid;
-import io.defradb.v019.json.JsonBody;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -98,6 +101,10 @@ public final class RecordSchemas {
   }
 
   private static ObjectNode parse(String schema) {
-    return (ObjectNode) JsonBody.parse(schema);
+    try {
+      return (ObjectNode) JsonTrees.parse(schema.getBytes(StandardCharsets.UTF_8));
+    } catch (IOException malformed) {
+      throw new UncheckedIOException(malformed);
+    }
   }
 }

@@ -57,6 +57,6 @@ public final class RecordShapes {
       return new JsonType.MapOf(type(BodyField.contentOf(type)));
     }
     JsonType simple = SIMPLE.get(raw);
-    return simple == null ? new JsonType.ObjectOf(SHAPES.get(raw), false) : simple;
+    return simple == null ? new JsonType.ObjectOf(SHAPES.get(raw), true) : simple;
   }
 }

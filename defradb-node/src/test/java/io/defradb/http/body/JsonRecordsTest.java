@@ -7,7 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.document.JsonWriter;
+import io.defradb.json.JsonShape;
+import io.defradb.json.MemberCheck;
 import io.defradb.json.Required;
 import io.defradb.json.Selector;
 import io.defradb.v019.json.JsonBody;
@@ -36,7 +39,11 @@ class JsonRecordsTest {
   }
 
   private static Request read(String json) {
-    return JsonRecords.read(JsonBody.parse(json.replace('\'', '"')), Request.class);
+    JsonShape shape = RecordShapes.of(Request.class);
+    JsonNode object =
+        JsonBody.DECODER.read(JsonBody.parse(json.replace('\'', '"')), shape).object();
+    MemberCheck.require(object, shape);
+    return JsonRecords.read(object, Request.class);
   }
 
   private static String write(Record body) {

@@ -6,7 +6,7 @@ import io.defradb.db.erasure.ErasureOrder;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
-import io.defradb.http.body.JsonRecords;
+import io.defradb.http.HttpCall;
 import io.defradb.http.body.RecordShapes;
 import io.defradb.json.JsonShape;
 import io.defradb.json.JsonType;
@@ -63,7 +63,8 @@ final class ErasureBodies {
    * Reads a body. Throws INVALID_ARGUMENT unless its names have the declared case, all its strings
    * are given, and it selects documents in exactly one way.
    */
-  static <T extends Record> T read(JsonNode json, Class<T> record) {
+  static <T extends Record> T read(HttpCall call, Class<T> record) {
+    JsonNode json = call.bodyJson();
     JsonShape shape = RecordShapes.of(record);
     MemberCheck.require(json, shape);
     List<String> fields = shape.names();
@@ -83,7 +84,7 @@ final class ErasureBodies {
     if (!json.has("filter") && (!json.path("docIDs").isArray() || json.path("docIDs").isEmpty())) {
       throw invalid("docIDs must be an array with at least one DocID");
     }
-    return JsonRecords.read(json, record);
+    return call.bodyJson(record);
   }
 
   private static DefraException invalid(String message) {

@@ -139,7 +139,7 @@ public final class ErasureEndpoints {
   }
 
   private Response preview(HttpCall call) {
-    Selection body = ErasureBodies.read(call.bodyJson(), Selection.class);
+    Selection body = ErasureBodies.read(call, Selection.class);
     return Response.json(
         body.filter() == null
             ? erasures.preview(
@@ -149,14 +149,14 @@ public final class ErasureEndpoints {
   }
 
   private Response order(HttpCall call) {
-    ByIds body = ErasureBodies.read(call.bodyJson(), ByIds.class);
+    ByIds body = ErasureBodies.read(call, ByIds.class);
     return status(
         erasures.order(
             body.collection(), body.docIds(), call.principal(), call.queryFlag("force")));
   }
 
   private Response repeat(HttpCall call) {
-    Order body = ErasureBodies.read(call.bodyJson(), Order.class);
+    Order body = ErasureBodies.read(call, Order.class);
     return status(erasures.repeat(body.toOrder(), call.principal()));
   }
 
