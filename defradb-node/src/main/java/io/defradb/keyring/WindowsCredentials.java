@@ -110,6 +110,7 @@ final class WindowsCredentials implements CredentialStore {
       return owned(found, foundCount.get(JAVA_INT, 0) * ADDRESS.byteSize(), arena)
           .elements(ADDRESS)
           .map(pointer -> pointer.get(ADDRESS, 0).reinterpret(CREDENTIAL.byteSize()))
+          .map(unaligned -> arena.allocate(CREDENTIAL).copyFrom(unaligned))
           .filter(credential -> credential.get(JAVA_INT, offset("Type")) == TYPE_GENERIC)
           .map(credential -> credential.get(ADDRESS, offset("TargetName")))
           .map(target -> target.reinterpret(Integer.MAX_VALUE).getString(0, UTF_16LE))
