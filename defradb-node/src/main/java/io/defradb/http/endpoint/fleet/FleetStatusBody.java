@@ -83,7 +83,7 @@ record FleetStatusBody(
       long receivedBytes,
       List<String> problems,
       List<String> notes,
-      @JsonInclude(ALWAYS) @Nullable ReportedAccount account) {
+      ReportedAccount account) {
     static Report of(MemberReport report) {
       return new Report(
           report.version(),
@@ -97,7 +97,7 @@ record FleetStatusBody(
           report.receivedBytes(),
           report.problems(),
           report.notes(),
-          report.account() == null ? null : ReportedAccount.of(report, report.account()));
+          ReportedAccount.of(report));
     }
   }
 
@@ -106,7 +106,8 @@ record FleetStatusBody(
       long omittedEntries,
       long omittedWarnings,
       long behindSeconds) {
-    static ReportedAccount of(MemberReport report, MemberAccount part) {
+    static ReportedAccount of(MemberReport report) {
+      MemberAccount part = report.account();
       var account =
           new Account(
               report.backlog(),
