@@ -131,7 +131,7 @@
     <awaitility.version>4.4.1</awaitility.version>
     <axe.version>4.14.1</axe.version>
     <debezium.version>3.7.1.Final</debezium.version>
-    <debezium-jdbc.version>3.6.0.Final</debezium-jdbc.version>
+    <debezium-jdbc.version>3.5.0.Final</debezium-jdbc.version>
     <debezium-scripting.version>3.5.0.Final</debezium-scripting.version>
     <groovy.version>4.0.27</groovy.version>
     <h2.version>2.6.260</h2.version>
@@ -146,6 +146,7 @@
     <junit.version>6.1.3</junit.version>
     <opentelemetry.version>1.69.1</opentelemetry.version>
     <selenium.version>4.55.0</selenium.version>
+    <sketches.version>0.8.3</sketches.version>
     <swagger-parser.version>2.1.49</swagger-parser.version>
     <testcontainers.version>2.0.5</testcontainers.version>
 

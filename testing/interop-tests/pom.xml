@@ -113,18 +113,6 @@
     <!-- Debezium names a repository of its own for what it depends on; all of that is here by name instead. -->
     <dependency>
       <groupId>io.debezium</groupId>
-      <artifactId>debezium-connector-jdbc</artifactId>
-      <version>${debezium-jdbc.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.debezium</groupId>
       <artifactId>debezium-connector-postgres</artifactId>
       <version>${debezium.version}</version>
       <scope>test</scope>
@@ -203,7 +191,7 @@
     </dependency>
     <dependency>
       <groupId>io.debezium</groupId>
-      <artifactId>debezium-sink</artifactId>
+      <artifactId>debezium-openlineage-api</artifactId>
       <version>${debezium.version}</version>
       <scope>test</scope>
       <exclusions>
@@ -214,16 +202,11 @@
       </exclusions>
     </dependency>
     <dependency>
-      <groupId>io.debezium</groupId>
-      <artifactId>debezium-openlineage-api</artifactId>
-      <version>${debezium.version}</version>
+      <!-- Debezium's metrics need it. -->
+      <groupId>com.datadoghq</groupId>
+      <artifactId>sketches-java</artifactId>
+      <version>${sketches.version}</version>
       <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <!-- What Debezium's tracing speaks to. -->
@@ -326,6 +309,61 @@
                 </artifactItem>
               </artifactItems>
               <outputDirectory>${project.build.directory}/scripting</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- A plugin folder, because this connector is older than the Debezium on the class path. -->
+            <id>debezium-jdbc</id>
+            <phase>process-test-resources</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>io.debezium</groupId>
+                  <artifactId>debezium-connector-jdbc</artifactId>
+                  <version>${debezium-jdbc.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.debezium</groupId>
+                  <artifactId>debezium-sink</artifactId>
+                  <version>${debezium-jdbc.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.debezium</groupId>
+                  <artifactId>debezium-connector-common</artifactId>
+                  <version>${debezium-jdbc.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.debezium</groupId>
+                  <artifactId>debezium-connect-plugins</artifactId>
+                  <version>${debezium-jdbc.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.debezium</groupId>
+                  <artifactId>debezium-api</artifactId>
+                  <version>${debezium-jdbc.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.debezium</groupId>
+                  <artifactId>debezium-config</artifactId>
+                  <version>${debezium-jdbc.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.debezium</groupId>
+                  <artifactId>debezium-util</artifactId>
+                  <version>${debezium-jdbc.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.debezium</groupId>
+                  <artifactId>debezium-openlineage-api</artifactId>
+                  <version>${debezium-jdbc.version}</version>
+                </artifactItem>
+              </artifactItems>
+              <stripVersion>true</stripVersion>
+              <overWriteReleases>true</overWriteReleases>
+              <outputDirectory>${project.build.directory}/plugins/debezium-jdbc</outputDirectory>
             </configuration>
           </execution>
         </executions>

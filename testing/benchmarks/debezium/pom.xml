@@ -12,13 +12,13 @@
   <artifactId>debezium-plugin</artifactId>
   <packaging>pom</packaging>
   <name>Debezium's connectors</name>
-  <description>A plugin folder with Debezium's JDBC sink and PostgreSQL source, for testing/benchmarks/connectors --jdbc.</description>
+  <description>Plugin folders with Debezium's JDBC sink and PostgreSQL source, for testing/benchmarks/connectors --jdbc.</description>
 
   <dependencies>
     <dependency>
       <groupId>io.debezium</groupId>
       <artifactId>debezium-connector-jdbc</artifactId>
-      <version>${debezium.version}</version>
+      <version>${debezium-jdbc.version}</version>
       <exclusions>
         <!-- What the worker has. -->
         <exclusion>
@@ -57,18 +57,6 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <dependency>
-      <groupId>io.debezium</groupId>
-      <artifactId>debezium-connector-postgres</artifactId>
-      <version>${debezium.version}</version>
-      <exclusions>
-        <!-- The JDBC sink needs the same libraries. -->
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
   </dependencies>
 
   <build>
@@ -86,6 +74,69 @@
             <configuration>
               <outputDirectory>${project.build.directory}/plugin/debezium</outputDirectory>
               <includeScope>runtime</includeScope>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- The source is newer than the sink, so it has a folder of its own. -->
+            <id>source</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>io.debezium</groupId>
+                  <artifactId>debezium-connector-postgres</artifactId>
+                  <version>${debezium.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.debezium</groupId>
+                  <artifactId>debezium-connector-common</artifactId>
+                  <version>${debezium.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.debezium</groupId>
+                  <artifactId>debezium-connect-plugins</artifactId>
+                  <version>${debezium.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.debezium</groupId>
+                  <artifactId>debezium-api</artifactId>
+                  <version>${debezium.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.debezium</groupId>
+                  <artifactId>debezium-config</artifactId>
+                  <version>${debezium.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.debezium</groupId>
+                  <artifactId>debezium-util</artifactId>
+                  <version>${debezium.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.debezium</groupId>
+                  <artifactId>debezium-openlineage-api</artifactId>
+                  <version>${debezium.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.datadoghq</groupId>
+                  <artifactId>sketches-java</artifactId>
+                  <version>${sketches.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.postgresql</groupId>
+                  <artifactId>postgresql</artifactId>
+                  <version>${postgresql.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.fasterxml.jackson.datatype</groupId>
+                  <artifactId>jackson-datatype-jsr310</artifactId>
+                  <version>${jackson.version}</version>
+                </artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}/plugin/debezium-postgres</outputDirectory>
             </configuration>
           </execution>
         </executions>

@@ -24,12 +24,13 @@ import org.apache.kafka.connect.util.FutureCallback;
 
 /**
  * A real broker and a real Connect worker in this process. The connectors are on its class path,
- * and an Avro converter is its plugin.
+ * except for Debezium's JDBC sink. That and an Avro converter are its plugins.
  */
 final class ConnectTestCluster implements AutoCloseable {
   static final Path AVRO_PLUGIN =
       Path.of("../system-tests/workers/avro-converter/target/plugin").toAbsolutePath().normalize();
 
+  static final Path JDBC_PLUGIN = Path.of("target/plugins").toAbsolutePath();
   private static final long PATIENCE_SECONDS = 180;
 
   private final KafkaBroker broker;
@@ -88,7 +89,7 @@ final class ConnectTestCluster implements AutoCloseable {
     settings.put("value.converter", "org.apache.kafka.connect.json.JsonConverter");
     settings.put("offset.storage.file.filename", folder.resolve("offsets").toString());
     settings.put("offset.flush.interval.ms", "500");
-    settings.put("plugin.path", AVRO_PLUGIN.toString());
+    settings.put("plugin.path", AVRO_PLUGIN + "," + JDBC_PLUGIN);
     settings.put("plugin.discovery", "service_load");
     return settings;
   }

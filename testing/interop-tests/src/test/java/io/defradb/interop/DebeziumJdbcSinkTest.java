@@ -3,7 +3,6 @@ package io.defradb.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.debezium.connector.jdbc.JdbcSinkConnectorTask;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -22,7 +21,9 @@ import java.util.TreeMap;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.metrics.PluginMetrics;
+import org.apache.kafka.connect.runtime.isolation.Plugins;
 import org.apache.kafka.connect.sink.SinkRecord;
+import org.apache.kafka.connect.sink.SinkTask;
 import org.apache.kafka.connect.sink.SinkTaskContext;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 class DebeziumJdbcSinkTest {
+  private static final String CONNECTOR = "io.debezium.connector.jdbc.JdbcSinkConnector";
   private static final TopicPartition PARTITION = new TopicPartition("defra.User", 0);
 
   @TempDir Path folder;
@@ -42,10 +44,18 @@ class DebeziumJdbcSinkTest {
   @Test
   void givenChangesAndANewField_whenSunk_thenTheTableEqualsTheCollection() throws Exception {
     String url = "jdbc:h2:mem:users;DB_CLOSE_DELAY=-1";
+    var plugins =
+        new Plugins(
+            Map.of(
+                "plugin.path",
+                ConnectTestCluster.JDBC_PLUGIN.toString(),
+                "plugin.discovery",
+                "service_load"));
     try (var topic = new ChangeTopic(folder);
+        var _ = plugins.withClassLoader(plugins.connectorClass(CONNECTOR).getClassLoader());
         Connection database = DriverManager.getConnection(url, "sa", "")) {
-      JdbcSinkConnectorTask inserting = sink(url, "insert");
-      JdbcSinkConnectorTask changing = sink(url, "update");
+      SinkTask inserting = sink(url, "insert");
+      SinkTask changing = sink(url, "update");
       topic.mutate(
           "create_User(input: [{name: \"Bob\", age: 31, height: 1.8, isHere: true,"
               + " born: \"1990-01-02T03:04:05.123Z\"}, {name: \"Eve\", age: 9007199254740993},"
@@ -70,7 +80,7 @@ class DebeziumJdbcSinkTest {
     }
   }
 
-  private static JdbcSinkConnectorTask sink(String url, String insertMode) {
+  private static SinkTask sink(String url, String insertMode) throws ReflectiveOperationException {
     Map<String, String> settings = new HashMap<>();
     settings.put("name", "jdbc");
     settings.put("connection.url", url);
@@ -83,14 +93,15 @@ class DebeziumJdbcSinkTest {
     settings.put("collection.name.format", "People");
     settings.put("quote.identifiers", "true");
     settings.put("topics", PARTITION.topic());
-    var task = new JdbcSinkConnectorTask();
+    Class<?> type = Thread.currentThread().getContextClassLoader().loadClass(CONNECTOR + "Task");
+    var task = (SinkTask) type.getConstructor().newInstance();
     task.initialize(new Context(settings));
     task.start(settings);
     task.open(List.of(PARTITION));
     return task;
   }
 
-  private static void put(JdbcSinkConnectorTask sink, List<SinkRecord> records) {
+  private static void put(SinkTask sink, List<SinkRecord> records) {
     sink.put(records);
     sink.put(List.of()); // a failure of the first call is thrown by the second one
   }

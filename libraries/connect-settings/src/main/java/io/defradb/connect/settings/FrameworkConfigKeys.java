@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Recognizes the settings that Kafka Connect 4.3 itself defines for all connectors, so that
+ * Recognizes the settings that Kafka Connect 4.4 itself defines for all connectors, so that
  * validation can distinguish them from mistyped names. Later releases of Connect define more, so an
  * unknown name is an error only if it is similar to a known one. Settings of topic groups are
  * omitted: users choose the group's name, which may be similar to {@code default}.
