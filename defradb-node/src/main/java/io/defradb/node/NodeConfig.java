@@ -8,6 +8,7 @@ import io.defradb.http.acme.AcmeSettings;
 import io.defradb.http.audit.AuditSettings;
 import io.defradb.http.login.LoginSettings;
 import io.defradb.identity.FileKeyring;
+import io.defradb.identity.Keyring;
 import io.defradb.identity.Identity;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -243,7 +244,7 @@ public record NodeConfig(
    * @param hasSecret whether there is a password; the start fails without one
    * @param opener opens the keyring, while the node opens its store
    */
-  public record KeyringFolder(Path directory, boolean hasSecret, Supplier<FileKeyring> opener) {
+  public record KeyringFolder(Path directory, boolean hasSecret, Supplier<Keyring> opener) {
     /** Describes the keyring with this password. */
     public KeyringFolder(Path directory, String secret) {
       this(

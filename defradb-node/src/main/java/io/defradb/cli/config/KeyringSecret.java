@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Opens a keyring of files with the password of the settings. It tests the password only when the
  * keyring is needed, and returns the tested keyring, so that the key is derived once.
  */
-public final class KeyringSecret implements Supplier<FileKeyring> {
+public final class KeyringSecret {
   private static final String REMEDY =
       "Stop the node, and run `defradb keyring change-secret` with the complete secret";
 
@@ -48,8 +48,7 @@ public final class KeyringSecret implements Supplier<FileKeyring> {
   }
 
   /** Returns the keyring. Throws {@code DECRYPTION_FAILED} if no password is given. */
-  @Override
-  public synchronized FileKeyring get() {
+  public synchronized FileKeyring keyring() {
     return keyring(password());
   }
 

@@ -37,7 +37,7 @@ final class ChangeSecretCommand {
           "the system keyring has no secret of DefraDB: change its password in the system");
     }
     var current = new KeyringSecret(settings);
-    FileKeyring keyring = current.get();
+    FileKeyring keyring = current.keyring();
     String next = read(call);
     if (next.equals(current.password())) {
       throw new CommandException("the new secret equals DEFRA_KEYRING_SECRET");

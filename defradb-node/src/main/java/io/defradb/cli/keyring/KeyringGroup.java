@@ -68,7 +68,7 @@ public final class KeyringGroup {
       LogSettingsReader.apply(settings); // or libraries would log to standard output
       return SystemKeyring.open(namespace, new DaemonThreads("keyring"));
     }
-    return new KeyringSecret(settings).get();
+    return new KeyringSecret(settings).keyring();
   }
 
   private static void keep(Call call) {

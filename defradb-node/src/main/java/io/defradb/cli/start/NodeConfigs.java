@@ -215,7 +215,7 @@ public final class NodeConfigs {
 
   private static NodeConfig.KeyringFolder keyringFolder(Settings settings) {
     var secret = new KeyringSecret(settings);
-    return new NodeConfig.KeyringFolder(settings.keyringFolder(), secret.isGiven(), secret);
+    return new NodeConfig.KeyringFolder(settings.keyringFolder(), secret.isGiven(), secret::keyring);
   }
 
   private static NodeConfig.Keys keys(Settings settings) {

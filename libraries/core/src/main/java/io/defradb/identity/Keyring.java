@@ -1,11 +1,13 @@
 package io.defradb.identity;
 
+import io.defradb.api.PublicApi;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * Stores a node's secret keys by name, such as its libp2p peer key and its storage encryption key.
  */
+@PublicApi
 public interface Keyring {
   /** The node's peer key: 64 bytes, an Ed25519 seed and its public key. */
   String PEER_KEY = "peer-key";
