@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
+import org.apache.commons.compress.archivers.tar.TarConstants;
 import org.apache.commons.compress.archivers.tar.TarUtils;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,13 @@ import org.jspecify.annotations.Nullable;
  * archive is damaged or truncated.
  */
 public final class TarReader extends TarArchiveInputStream {
+  /** The types of entries with long names and pax headers, which the library reads into memory. */
+  private static final String METADATA_TYPES = "KLXgx";
+
+  private static final int METADATA_BYTES_MAX = 64 << 10;
+  private static final int SIZE_OFFSET = 124;
+  private static final int TYPE_OFFSET = 156;
+
   public TarReader(InputStream archive) {
     super(archive, StandardCharsets.UTF_8.name());
     in =
@@ -48,15 +56,17 @@ public final class TarReader extends TarArchiveInputStream {
   @Override
   protected byte[] readRecord() throws IOException {
     byte[] header = super.readRecord();
-    if (!isAtEOF() && !isEOFRecord(header) && !hasValidChecksum(header)) {
+    if (!isAtEOF() && !isEOFRecord(header) && !isValid(header)) {
       throw corrupt("damaged");
     }
     return header;
   }
 
-  private static boolean hasValidChecksum(byte[] header) {
+  private static boolean isValid(byte[] header) {
     try {
-      return TarUtils.verifyCheckSum(header);
+      return TarUtils.verifyCheckSum(header)
+          && (METADATA_TYPES.indexOf(header[TYPE_OFFSET]) < 0
+              || TarUtils.parseOctalOrBinary(header, SIZE_OFFSET, TarConstants.SIZELEN) <= METADATA_BYTES_MAX);
     } catch (IllegalArgumentException notANumber) {
       return false;
     }

@@ -52,6 +52,15 @@ class TarReaderTest {
   }
 
   @Test
+  void givenANameBeyondTheLimit_whenRead_thenTheArchiveIsDamaged() throws IOException {
+    var bytes = new ByteArrayOutputStream();
+    try (var tar = new TarTarget(bytes, Instant.EPOCH)) {
+      tar.put("n".repeat(70_000), new byte[1]);
+    }
+    assertThatThrownBy(() -> names(bytes.toByteArray())).hasMessageEndingWith("is damaged");
+  }
+
+  @Test
   void givenAChangedHeader_whenRead_thenTheArchiveIsDamaged() throws IOException {
     byte[] archive = archive();
     archive[3] ^= 1;

@@ -9,6 +9,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.commons.io.file.PathUtils;
 
 /**
  * The program behind {@code bin/defradb --prepare}, which creates the AOT caches that make {@code
@@ -53,7 +54,7 @@ public final class TrainingCommand {
       store(new Training(Path.of(arguments[0]), work, requests).run(), target);
       makeReadable(target.resolve("native"));
     } finally {
-      delete(work);
+      PathUtils.deleteDirectory(work);
     }
   }
 
@@ -76,7 +77,7 @@ public final class TrainingCommand {
         Files.move(copies.resolve(name), target, StandardCopyOption.REPLACE_EXISTING);
       }
     } finally {
-      delete(copies);
+      PathUtils.deleteDirectory(copies);
     }
   }
 
@@ -91,17 +92,6 @@ public final class TrainingCommand {
           }
         }
       }
-    }
-  }
-
-  private static void delete(Path folder) throws IOException {
-    try (Stream<Path> files = Files.walk(folder)) {
-      List<Path> innermostFirst = files.sorted(Comparator.reverseOrder()).toList();
-      for (Path file : innermostFirst) {
-        Files.delete(file);
-      }
-    } catch (UncheckedIOException e) {
-      throw e.getCause();
     }
   }
 }
