@@ -24,15 +24,9 @@ final class BatchJson {
 
   private final ObjectMapper json = new ObjectMapper();
   private final SinkSettings settings;
-  private final boolean isComplete;
 
-  /**
-   * @param isComplete false omits the fields for numbers and the order of versions, which older
-   *     nodes reject
-   */
-  BatchJson(SinkSettings settings, boolean isComplete) {
+  BatchJson(SinkSettings settings) {
     this.settings = settings;
-    this.isComplete = isComplete;
   }
 
   /**
@@ -137,12 +131,11 @@ final class BatchJson {
       out.writeFieldName("relations");
       operation.relations().serialize(out, nodes);
     }
-    boolean hasOnlyNumbers = key == null && !operation.isTruncate();
-    if (!operation.row().equals(Row.UNKNOWN) && (isComplete || !hasOnlyNumbers)) {
+    if (!operation.row().equals(Row.UNKNOWN)) {
       writeRow(out, nodes, operation);
     }
     SinkSettings own = settings.forTopic(batch.partition().topic());
-    if (own.isTruncateEnabled() || (isComplete && !operation.row().numbers().isEmpty())) {
+    if (own.isTruncateEnabled() || !operation.row().numbers().isEmpty()) {
       out.writeNumberField("time", pendingRecord.createdMillis());
     }
     if (own.isEncrypting()) {
@@ -166,19 +159,11 @@ final class BatchJson {
     writeIfAny(out, "decimals", row.decimals());
     writeIfAny(out, "unchanged", row.unchanged());
     writeIfAny(out, "kept", row.kept());
-    boolean isMarkWithoutVersion =
-        row.version().change().equals("delete")
-            && !operation.op().equals("delete")
-            && !operation.document().has(row.version().field());
-    if (isComplete || !isMarkWithoutVersion) { // An older node would reject the missing version.
-      writeIfAny(out, "version", row.version().field());
-    }
-    if (isComplete) {
-      writeIfAny(out, "numbers", row.numbers());
-      writeIfAny(out, "change", row.version().change());
-      if (row.version().former() != null) {
-        nodes.defaultSerializeField("formerVersion", row.version().former(), out);
-      }
+    writeIfAny(out, "version", row.version().field());
+    writeIfAny(out, "numbers", row.numbers());
+    writeIfAny(out, "change", row.version().change());
+    if (row.version().former() != null) {
+      nodes.defaultSerializeField("formerVersion", row.version().former(), out);
     }
     Row.KeyChange change = row.keyChange();
     if (change.formerKey() != null) {

@@ -32,7 +32,7 @@ final class HttpIngestClient implements IngestClient {
 
   HttpIngestClient(SinkSettings settings, NodeClient client) {
     this.client = client;
-    this.batches = new BatchJson(settings, true);
+    this.batches = new BatchJson(settings);
   }
 
   static HttpIngestClient open(SinkSettings settings) {
