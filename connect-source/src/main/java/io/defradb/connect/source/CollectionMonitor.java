@@ -9,7 +9,7 @@ import io.defradb.connect.source.offset.View;
 import io.defradb.connect.source.settings.SourceSettings;
 import io.defradb.connect.source.settings.SourceSettings.OutputFormat;
 import io.defradb.connect.source.settings.SourceSettings.SnapshotMode;
-import io.defradb.connect.source.stream.Backoff;
+import io.defradb.connect.source.stream.RequestFailures;
 import io.defradb.error.DefraException;
 import java.time.Duration;
 import java.util.Collection;
@@ -112,7 +112,7 @@ final class CollectionMonitor {
       feed = current;
       return repeatSnapshots(client);
     } catch (DefraException e) {
-      if (!Backoff.isRetryable(e)) {
+      if (!RequestFailures.isRetryable(e)) {
         throw e;
       }
       LOG.debug("Reading the state of the collections failed: {}", e.getMessage());

@@ -8,7 +8,7 @@ import io.defradb.connect.source.settings.SourceSettings;
 import io.defradb.connect.source.settings.SourceSettings.SnapshotMode;
 import io.defradb.connect.source.snapshot.IncrementalSnapshots;
 import io.defradb.connect.source.snapshot.ResentDocuments;
-import io.defradb.connect.source.stream.Backoff;
+import io.defradb.connect.source.stream.RequestFailures;
 import io.defradb.connect.source.stream.PageArrivalSignal;
 import io.defradb.connect.source.stream.ShardStream;
 import io.defradb.error.DefraException;
@@ -37,7 +37,7 @@ final class FeedStreams implements AutoCloseable {
   private final SourceMetrics metrics;
   private final KafkaTransactions transactions;
   private final SignalProcessor signalProcessor;
-  private final Backoff incrementalBackoff;
+  private final RequestFailures incrementalBackoff;
   private final PageArrivalSignal pageArrivalSignal = new PageArrivalSignal();
   private final List<ShardStream> streams = new ArrayList<>();
 
@@ -69,7 +69,7 @@ final class FeedStreams implements AutoCloseable {
     this.heartbeats = heartbeats;
     this.metrics = metrics;
     this.transactions = transactions;
-    this.incrementalBackoff = new Backoff("an incremental snapshot", settings.limits());
+    this.incrementalBackoff = new RequestFailures("an incremental snapshot", settings.limits());
     this.signalProcessor =
         new SignalProcessor(
             settings, shards, sourcePartitions, incremental, this::noteIncremental, resent);
@@ -170,7 +170,7 @@ final class FeedStreams implements AutoCloseable {
       }
       signalProcessor.process();
     } catch (DefraException e) {
-      if (records.isEmpty() || !Backoff.isRetryable(e)) {
+      if (records.isEmpty() || !RequestFailures.isRetryable(e)) {
         throw e; // otherwise send what was read first
       }
     }
@@ -203,7 +203,7 @@ final class FeedStreams implements AutoCloseable {
       }
       incrementalBackoff.succeeded();
     } catch (DefraException e) {
-      if (!Backoff.isRetryable(e)) {
+      if (!RequestFailures.isRetryable(e)) {
         throw e;
       }
       metrics.streaming().failed();

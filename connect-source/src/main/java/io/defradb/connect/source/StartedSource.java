@@ -5,7 +5,7 @@ import io.defradb.connect.source.offset.SourceOffset;
 import io.defradb.connect.source.offset.SourcePartition;
 import io.defradb.connect.source.settings.SourceSettings;
 import io.defradb.connect.source.settings.SourceSettings.SnapshotMode;
-import io.defradb.connect.source.stream.Backoff;
+import io.defradb.connect.source.stream.RequestFailures;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.time.Duration;
@@ -33,7 +33,7 @@ final class StartedSource implements AutoCloseable {
   private final SourceSettings settings;
   private final SourceParts parts;
   private final Acknowledgements acknowledgements;
-  private final Backoff backoff;
+  private final RequestFailures backoff;
   private long retryAt = System.nanoTime();
   private TaskPhase phase = new TaskPhase.Planning(false);
 
@@ -45,7 +45,7 @@ final class StartedSource implements AutoCloseable {
     this.settings = settings;
     this.parts = new SourceParts(settings, shards, context, acknowledgements);
     this.acknowledgements = acknowledgements;
-    this.backoff = new Backoff("collections", settings.limits());
+    this.backoff = new RequestFailures("collections", settings.limits());
   }
 
   List<SourceRecord> poll() throws InterruptedException {
@@ -101,7 +101,7 @@ final class StartedSource implements AutoCloseable {
         LOG.warn("The feed cannot be resumed ({}): taking a new snapshot", e.getMessage());
         parts.planner.noteGone(e);
         snapshotAgain();
-      } else if (Backoff.isRetryable(e)) {
+      } else if (RequestFailures.isRetryable(e)) {
         retryAt = System.nanoTime() + backoff.failed(e).toNanos();
       } else {
         if (e.code() == ErrorCode.FEED_GONE) {
@@ -217,7 +217,7 @@ final class StartedSource implements AutoCloseable {
     try {
       records.addAll(pollSnapshot(records.isEmpty() ? SNAPSHOT_WAIT_MAX : Duration.ZERO));
     } catch (DefraException e) {
-      if (Backoff.isRetryable(e)) {
+      if (RequestFailures.isRetryable(e)) {
         pauseSnapshots(e);
       } else if (records.isEmpty()) {
         throw e; // otherwise the snapshot fails again after these were sent
@@ -233,7 +233,7 @@ final class StartedSource implements AutoCloseable {
     } catch (DefraException e) {
       boolean isOtherReady =
           parts.streams.hasWaiting() && settings.snapshotMode() != SnapshotMode.INITIAL_ONLY;
-      if (!Backoff.isRetryable(e) || !isOtherReady) {
+      if (!RequestFailures.isRetryable(e) || !isOtherReady) {
         throw e;
       }
       pauseSnapshots(e);

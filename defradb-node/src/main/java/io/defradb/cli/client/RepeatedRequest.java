@@ -3,6 +3,7 @@ package io.defradb.cli.client;
 import io.defradb.client.NodeAnswer;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.retry.Backoff;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -28,6 +29,7 @@ record RepeatedRequest(
   private static final Set<Integer> TEMPORARY = Set.of(502, 503, 504);
 
   private static final int REPETITIONS_MAX = 6;
+  private static final Duration PAUSE_MAX = Duration.ofMinutes(1);
 
   /** Returns the last response, whatever its status. */
   NodeAnswer post(byte[] body) throws InterruptedException {
@@ -41,7 +43,6 @@ record RepeatedRequest(
    */
   NodeAnswer post(byte[] body, Map<String, String> ofRepetitions) throws InterruptedException {
     Map<String, String> sent = new LinkedHashMap<>(parameters);
-    Duration pause = firstPause;
     for (int repetition = 0; ; repetition++) {
       boolean isLast = repetition == REPETITIONS_MAX || node.hasTransaction();
       String reason;
@@ -57,9 +58,9 @@ record RepeatedRequest(
         }
         reason = failure.getMessage();
       }
+      Duration pause = Backoff.doubling(firstPause, PAUSE_MAX).step(repetition);
       out.println("Trying again in " + pause.toSeconds() + " s: " + reason);
       Thread.sleep(pause);
-      pause = pause.multipliedBy(2);
       sent.putAll(ofRepetitions);
     }
   }

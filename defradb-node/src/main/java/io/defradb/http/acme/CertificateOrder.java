@@ -29,7 +29,7 @@ import org.shredzone.acme4j.exception.AcmeException;
 record CertificateOrder(
     AcmeSettings settings,
     AcmeFiles files,
-    OrderBackoff backoff,
+    OrderAttempts backoff,
     InstantSource clock,
     ThreadFactory threads) {
   private static final Duration WAIT_MAX = Duration.ofMinutes(2);

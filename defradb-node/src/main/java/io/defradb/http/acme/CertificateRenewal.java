@@ -4,6 +4,7 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.logging.Loggers;
 import io.defradb.logging.TaskFailures;
+import io.defradb.retry.Backoff;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.nio.channels.UnresolvedAddressException;
@@ -33,20 +34,19 @@ public final class CertificateRenewal implements AutoCloseable {
   /** The longest sleep. The clock may be corrected, and the machine may be suspended. */
   private static final long CHECK_MILLIS = 60_000;
 
-  /** The first pause after a failure that did not reach an order, such as a network error. */
-  private static final Duration PAUSE_MIN = Duration.ofSeconds(5);
+  /** The pauses after failures that did not reach an order, such as a network error. */
+  private static final Backoff PAUSES = Backoff.doubling(Duration.ofSeconds(5), Duration.ofHours(1));
 
-  private static final Duration PAUSE_MAX = Duration.ofHours(1);
   private static final long STOP_MILLIS_MAX = 2_000;
 
   private final AcmeSettings settings;
   private final InstantSource clock;
   private final ThreadFactory threads;
   private final AcmeFiles files;
-  private final OrderBackoff backoff;
+  private final OrderAttempts backoff;
   private final AtomicLong failures = new AtomicLong();
   private Instant due = Instant.EPOCH;
-  private Duration pause = PAUSE_MIN;
+  private int postponements;
   private @Nullable Thread thread;
   private volatile boolean isClosed;
 
@@ -55,7 +55,7 @@ public final class CertificateRenewal implements AutoCloseable {
     this.clock = clock;
     this.threads = threads;
     this.files = new AcmeFiles(settings);
-    this.backoff = new OrderBackoff(settings.attemptsFile(), clock);
+    this.backoff = new OrderAttempts(settings.attemptsFile(), clock);
   }
 
   /**
@@ -154,7 +154,7 @@ public final class CertificateRenewal implements AutoCloseable {
       adopt(
           new CertificateOrder(settings, files, backoff, clock, threads)
               .run(connector.openSession()));
-      pause = PAUSE_MIN;
+      postponements = 0;
       if (clock.instant().isBefore(due)) {
         backoff.recordSuccess();
       } else { // the backoff stays, or the node would order certificates in a loop
@@ -180,8 +180,7 @@ public final class CertificateRenewal implements AutoCloseable {
   }
 
   private void postpone(String reason, @Nullable Instant retryAfter) {
-    due = clock.instant().plus(pause);
-    pause = Collections.min(List.of(pause.multipliedBy(2), PAUSE_MAX));
+    due = clock.instant().plus(PAUSES.step(postponements++));
     try {
       backoff.recordFailure(reason, retryAfter);
     } catch (IOException unwritable) {

@@ -11,6 +11,7 @@ import io.defradb.fleet.mqtt.MqttSource;
 import io.defradb.logging.Loggers;
 import io.defradb.mqtt.wire.BrokerConnection;
 import io.defradb.mqtt.wire.Credentials;
+import io.defradb.retry.Backoff;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -38,9 +39,11 @@ import org.slf4j.Logger;
  */
 public final class MqttSubscriber implements MqttIntake {
   private static final Logger LOG = Loggers.get("mqtt");
-  private static final Duration PAUSE_MIN = Duration.ofMillis(250);
-  private static final Duration PAUSE_MAX = Duration.ofSeconds(4);
-  private static final Duration IDLE_PAUSE = Duration.ofSeconds(1);
+  private static final Backoff BACKOFF = Backoff.doubling(Duration.ofMillis(250), Duration.ofSeconds(4));
+
+  /** The step of the backoff while there is no source: one second. */
+  private static final int IDLE_STEP = 2;
+
   private static final Duration SOURCE_WAIT = Duration.ofMinutes(1);
   private static final Duration STOP_WAIT = Duration.ofSeconds(2);
 
@@ -94,14 +97,13 @@ public final class MqttSubscriber implements MqttIntake {
   private void run() {
     try {
       Duration pause = Duration.ZERO;
+      long failures = 0;
       while (!closed.await(pause.toMillis(), TimeUnit.MILLISECONDS)) {
         long begin = System.nanoTime();
         boolean hasSource = attempt();
         boolean isAgain = !pause.isZero() && System.nanoTime() - begin < STABLE.toNanos();
-        pause =
-            !hasSource
-                ? IDLE_PAUSE
-                : isAgain ? Collections.min(List.of(pause.multipliedBy(2), PAUSE_MAX)) : PAUSE_MIN;
+        failures = !hasSource ? IDLE_STEP : isAgain ? failures + 1 : 0;
+        pause = BACKOFF.step(failures);
       }
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();

@@ -1,6 +1,7 @@
 package io.defradb.schedule;
 
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.retry.Backoff;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

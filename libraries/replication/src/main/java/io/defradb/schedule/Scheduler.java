@@ -5,6 +5,7 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.logging.Loggers;
 import io.defradb.logging.TaskFailures;
+import io.defradb.retry.Backoff;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CancellationException;

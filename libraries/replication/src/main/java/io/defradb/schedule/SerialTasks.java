@@ -1,5 +1,6 @@
 package io.defradb.schedule;
 
+import io.defradb.retry.Backoff;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Queue;

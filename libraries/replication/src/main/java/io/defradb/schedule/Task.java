@@ -1,6 +1,7 @@
 package io.defradb.schedule;
 
 import io.defradb.libp2p.transport.EventLoop;
+import io.defradb.retry.Backoff;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

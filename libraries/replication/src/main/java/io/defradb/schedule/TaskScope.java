@@ -2,6 +2,7 @@ package io.defradb.schedule;
 
 import io.defradb.error.Causes;
 import io.defradb.libp2p.transport.EventLoop;
+import io.defradb.retry.Backoff;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Set;

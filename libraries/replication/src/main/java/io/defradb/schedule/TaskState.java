@@ -2,6 +2,7 @@ package io.defradb.schedule;
 
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.retry.Backoff;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;

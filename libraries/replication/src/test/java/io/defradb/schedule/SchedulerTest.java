@@ -3,6 +3,7 @@ package io.defradb.schedule;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.libp2p.transport.memory.Schedule;
+import io.defradb.retry.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

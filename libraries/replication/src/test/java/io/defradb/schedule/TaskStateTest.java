@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.retry.Backoff;
 import io.defradb.testing.Seeds;
 import java.time.Duration;
 import java.util.HashSet;

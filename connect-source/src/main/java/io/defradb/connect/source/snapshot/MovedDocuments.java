@@ -5,7 +5,7 @@ import io.defradb.client.SnapshotStream;
 import io.defradb.connect.hubs.Hub;
 import io.defradb.connect.hubs.HubGroup;
 import io.defradb.connect.source.settings.SourceSettings;
-import io.defradb.connect.source.stream.Backoff;
+import io.defradb.connect.source.stream.RequestFailures;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.time.Duration;
@@ -86,7 +86,7 @@ public final class MovedDocuments {
         }
         failedNanos.remove(group);
       } catch (DefraException e) {
-        if (Backoff.isRetryable(e) && failedNanos.put(group, System.nanoTime()) == null) {
+        if (RequestFailures.isRetryable(e) && failedNanos.put(group, System.nanoTime()) == null) {
           LOG.warn(
               "A snapshot of {} continues without asking {}. If a site has moved to that group, run defradb-compare --repair afterwards: {}",
               documents.get(0).collection(),

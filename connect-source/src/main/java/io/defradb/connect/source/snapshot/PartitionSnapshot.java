@@ -8,7 +8,7 @@ import io.defradb.connect.source.offset.SourceOffset;
 import io.defradb.connect.source.offset.SourcePartition;
 import io.defradb.connect.source.record.EventMapper;
 import io.defradb.connect.source.record.SnapshotMarkers;
-import io.defradb.connect.source.stream.Backoff;
+import io.defradb.connect.source.stream.RequestFailures;
 import io.defradb.error.DefraException;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,7 +101,7 @@ public final class PartitionSnapshot implements PartitionRead {
       }
     } catch (DefraException e) {
       close();
-      if (records.isEmpty() || !Backoff.isRetryable(e)) {
+      if (records.isEmpty() || !RequestFailures.isRetryable(e)) {
         throw e;
       }
     }

@@ -10,7 +10,7 @@ import io.defradb.connect.source.settings.SourceSettings;
 import io.defradb.connect.source.signal.NamedDocuments;
 import io.defradb.connect.source.snapshot.DocumentLookup.Found;
 import io.defradb.connect.source.snapshot.DocumentLookup.State;
-import io.defradb.connect.source.stream.Backoff;
+import io.defradb.connect.source.stream.RequestFailures;
 import io.defradb.error.DefraException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -167,7 +167,7 @@ public final class ResentDocuments {
         boolean mayDelete = !reached.lineage().hasEvicted() && !settings.omissions().mayMixTopics();
         return read(next.getKey(), next.getValue(), mayDelete);
       } catch (DefraException e) {
-        if (Backoff.isRetryable(e)) {
+        if (RequestFailures.isRetryable(e)) {
           throw e;
         }
         LOG.warn("Sending documents of {} again failed: {}", next.getKey(), e.getMessage());

@@ -114,7 +114,7 @@ final class FeedReader implements AutoCloseable {
   }
 
   private void run(ChangeQuery from) {
-    var backoff = new Backoff("the change feed", limits);
+    var backoff = new RequestFailures("the change feed", limits);
     ChangeQuery query = from.atMost(Math.min(FIRST_ENTRIES, from.limit()));
     try {
       while (true) {
@@ -135,7 +135,7 @@ final class FeedReader implements AutoCloseable {
         } catch (LargePageException e) {
           query = query.atMost(query.limit() / 2);
         } catch (DefraException e) {
-          if (!Backoff.isRetryable(e)) {
+          if (!RequestFailures.isRetryable(e)) {
             throw e;
           }
           metrics.disconnected();

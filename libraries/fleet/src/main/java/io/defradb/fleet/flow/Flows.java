@@ -19,7 +19,7 @@ import io.defradb.replication.job.reconcile.Occasion;
 import io.defradb.replication.job.replicator.PushProgress;
 import io.defradb.replication.protocol.rights.RightsExchange;
 import io.defradb.replication.service.LinkServices;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.SerialTasks;
 import io.defradb.schedule.Task;

@@ -12,7 +12,7 @@ import io.defradb.replication.gate.changes.PullRequest;
 import io.defradb.replication.gate.problem.PushFailures;
 import io.defradb.replication.job.follow.PeerProblems;
 import io.defradb.replication.protocol.pull.PullClient;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.RetryTimer;
 import io.defradb.schedule.TaskScope;
 import java.time.Duration;

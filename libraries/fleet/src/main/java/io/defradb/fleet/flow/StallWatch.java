@@ -9,7 +9,7 @@ import io.defradb.replication.gate.problem.PushFailures;
 import io.defradb.replication.job.replicator.PushProgress;
 import io.defradb.replication.protocol.pull.PullClient;
 import io.defradb.replication.service.LinkServices;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Task;
 import io.defradb.schedule.TaskScope;

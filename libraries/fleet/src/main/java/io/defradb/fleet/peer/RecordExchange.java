@@ -15,7 +15,7 @@ import io.defradb.replication.gate.Check;
 import io.defradb.replication.protocol.rpc.Protocol;
 import io.defradb.replication.protocol.rpc.ProtocolServer;
 import io.defradb.replication.protocol.rpc.SingleMessages;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Scheduler;
 import io.defradb.schedule.Task;

@@ -12,7 +12,7 @@ import io.defradb.fleet.state.FleetStore;
 import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.service.LinkServices;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.RetryTimer;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;

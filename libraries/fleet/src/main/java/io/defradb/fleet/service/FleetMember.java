@@ -22,7 +22,7 @@ import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.logging.Loggers;
 import io.defradb.replication.service.LinkServices;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Task;
 import io.defradb.schedule.Workers;

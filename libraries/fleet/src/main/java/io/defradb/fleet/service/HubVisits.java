@@ -5,7 +5,7 @@ import io.defradb.fleet.state.FleetState;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerAddresses;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.RetryTimer;
 import io.defradb.schedule.Scheduler;
 import java.time.Duration;

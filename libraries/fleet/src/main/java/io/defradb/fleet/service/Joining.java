@@ -10,7 +10,7 @@ import io.defradb.fleet.signed.JoinToken;
 import io.defradb.libp2p.host.Host;
 import io.defradb.logging.Loggers;
 import io.defradb.replication.service.PeerNetwork;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Scheduler;
 import io.defradb.schedule.Task;

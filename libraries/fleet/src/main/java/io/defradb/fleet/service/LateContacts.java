@@ -16,7 +16,7 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.LogBatch;
 import io.defradb.replication.LoggedCollection;
 import io.defradb.replication.service.LinkServices;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Task;
 import java.time.Duration;

@@ -15,7 +15,7 @@ import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Scheduler;
 import io.defradb.schedule.Task;

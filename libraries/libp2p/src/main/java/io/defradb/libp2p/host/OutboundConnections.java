@@ -34,7 +34,7 @@ final class OutboundConnections {
   private final OwnAddresses own;
   private final Dialer dialer;
   private final BiFunction<SecuredConnection, Boolean, CompletionStage<HostConnection>> admit;
-  private final DialBackoff backoff = new DialBackoff();
+  private final FailedDials backoff = new FailedDials();
   private final Map<PeerId, PeerDial> dials = new LinkedHashMap<>();
 
   /** The next connections of peers that are let in. */
@@ -90,7 +90,7 @@ final class OutboundConnections {
     }
     var addresses = new LinkedHashSet<>(target.addresses());
     for (Multiaddr known : peers.addresses(peer)) {
-      if (serves(known) && backoff.isDue(DialBackoff.target(peer, known), loop.nanoTime())) {
+      if (serves(known) && backoff.isDue(FailedDials.target(peer, known), loop.nanoTime())) {
         addresses.add(known);
       }
     }

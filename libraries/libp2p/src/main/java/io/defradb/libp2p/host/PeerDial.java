@@ -52,7 +52,7 @@ final class PeerDial {
   private final PeerId peer;
   private final EventLoop loop;
   private final HostSettings settings;
-  private final DialBackoff backoff;
+  private final FailedDials backoff;
   private final BiFunction<Multiaddr, Duration, CompletionStage<HostConnection>> attempt;
   private final Function<Multiaddr, CompletionStage<List<Multiaddr>>> names;
   private final Set<Multiaddr> tried = new HashSet<>();
@@ -73,7 +73,7 @@ final class PeerDial {
       List<Multiaddr> addresses,
       EventLoop loop,
       HostSettings settings,
-      DialBackoff backoff,
+      FailedDials backoff,
       BiFunction<Multiaddr, Duration, CompletionStage<HostConnection>> attempt,
       Function<Multiaddr, CompletionStage<List<Multiaddr>>> names) {
     this.peer = peer;
@@ -109,7 +109,7 @@ final class PeerDial {
   /** Notes an address that is not dialled because it failed recently, for the error message. */
   void skip(Multiaddr address) {
     backoff
-        .failure(DialBackoff.target(peer, address))
+        .failure(FailedDials.target(peer, address))
         .ifPresent(cause -> failures.put(address, cause));
   }
 
@@ -192,7 +192,7 @@ final class PeerDial {
       Multiaddr address, @Nullable HostConnection connection, @Nullable Throwable failure) {
     running--;
     if (connection != null) {
-      backoff.reached(DialBackoff.target(peer, address));
+      backoff.reached(FailedDials.target(peer, address));
       cancelStagger();
       boolean isFirst = result.complete(connection);
       // If several connections open at once, only the client closes the surplus ones.
@@ -207,7 +207,7 @@ final class PeerDial {
 
   private void failed(Multiaddr address, @Nullable Throwable failure) {
     DefraException cause = Failures.unwrap(Objects.requireNonNull(failure));
-    backoff.failed(DialBackoff.target(peer, address), loop.nanoTime(), cause);
+    backoff.failed(FailedDials.target(peer, address), loop.nanoTime(), cause);
     failures.put(address, cause);
   }
 

@@ -34,7 +34,7 @@ class PeerDialTest {
         addresses,
         schedule,
         settings,
-        new DialBackoff(),
+        new FailedDials(),
         (address, limit) -> attempts.computeIfAbsent(address, any -> new CompletableFuture<>()),
         address -> CompletableFuture.completedStage(List.of()));
   }

@@ -104,7 +104,7 @@ final class ConflictWatch<T> extends FeedWatch {
               .map(it -> String.valueOf(it.get("field")))
               .collect(Collectors.toSet());
       live =
-          Retries.transact(
+          Transactions.transact(
               store,
               transaction -> new ConflictMerger(transaction, loader).resolve(docId, ownFields));
     } else if (entry.get("after") instanceof Map<?, ?> after) {

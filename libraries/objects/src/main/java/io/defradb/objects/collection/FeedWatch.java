@@ -3,6 +3,7 @@ package io.defradb.objects.collection;
 import io.defradb.logging.Loggers;
 import io.defradb.objects.Watch;
 import io.defradb.objects.spi.ChangeReader;
+import io.defradb.retry.Backoff;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -15,8 +16,7 @@ import org.slf4j.Logger;
 /** The thread of a listener. It repeats a step until it is closed, and backs off after failures. */
 abstract class FeedWatch implements Watch {
   private static final Logger LOG = Loggers.get("objects");
-  private static final long DELAY_MILLIS_MIN = 100;
-  private static final long DELAY_MILLIS_MAX = 10_000;
+  private static final Backoff BACKOFF = Backoff.doubling(Duration.ofMillis(100), Duration.ofSeconds(10));
 
   private final String collection;
   private final Supplier<ChangeReader> feed;
@@ -46,17 +46,16 @@ abstract class FeedWatch implements Watch {
   }
 
   private void run() {
-    long delayMillis = 0;
+    long failures = 0;
     try {
-      while (!pause(Duration.ofMillis(delayMillis))) {
+      while (!pause(failures == 0 ? Duration.ZERO : BACKOFF.step(failures - 1))) {
         try {
           step();
-          delayMillis = 0;
+          failures = 0;
         } catch (RuntimeException failure) {
-          if (delayMillis == 0 && !reader.isClosed()) {
+          if (failures++ == 0 && !reader.isClosed()) {
             report(failure);
           }
-          delayMillis = Math.clamp(2 * delayMillis, DELAY_MILLIS_MIN, DELAY_MILLIS_MAX);
         }
       }
     } catch (InterruptedException stopped) {

@@ -83,7 +83,7 @@ final class MappedCollection<T> extends MappedQuery<T> implements TypedCollectio
           "the object that was read is the changed instance; read it twice, or use update");
     }
     Map<String, Value> key = loader.keyIn(mapping.encode(read));
-    return Retries.transact(
+    return Transactions.transact(
         store,
         transaction ->
             saver.update(
@@ -103,7 +103,7 @@ final class MappedCollection<T> extends MappedQuery<T> implements TypedCollectio
 
   @Override
   public T update(Object id, UnaryOperator<T> change) {
-    return Retries.transact(
+    return Transactions.transact(
         store,
         transaction ->
             saver.update(
@@ -176,7 +176,7 @@ final class MappedCollection<T> extends MappedQuery<T> implements TypedCollectio
           field.name());
     }
     Value increment = ValueConverter.EXACT.field(field.name(), field.kind(), amount);
-    Retries.transact(
+    Transactions.transact(
         store,
         transaction -> {
           loader.fields(transaction); // rejects a renamed counter
@@ -203,7 +203,7 @@ final class MappedCollection<T> extends MappedQuery<T> implements TypedCollectio
 
   @Override
   public boolean delete(Object id) {
-    return Retries.transact(
+    return Transactions.transact(
         store,
         transaction -> {
           Optional<String> docId = loader.docId(transaction, loader.key(id));

@@ -136,7 +136,7 @@ class MappedQuery<T> implements Query<T> {
 
   @Override
   public long deleteAll() {
-    return Retries.transact(
+    return Transactions.transact(
         store,
         transaction -> {
           List<Loaded<T>> found =

@@ -44,6 +44,6 @@ public record MappedStore(DocumentStore store) implements ObjectStore {
 
   @Override
   public <R extends @Nullable Object> R inTransaction(Function<ObjectStore, R> work) {
-    return Retries.transact(store, transaction -> work.apply(new MappedStore(transaction)));
+    return Transactions.transact(store, transaction -> work.apply(new MappedStore(transaction)));
   }
 }

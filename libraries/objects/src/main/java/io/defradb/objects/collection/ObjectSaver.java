@@ -82,7 +82,7 @@ final class ObjectSaver<T> {
             .allMatch(it ->
                 (it.isNew || (isPlain && !hasIdZero(it) && !hasUnsetValue(it)))
                     && cleared(it).isEmpty())) {
-      return Retries.run(() -> {
+      return Transactions.run(() -> {
         store.save(
             mapping.name(), drafts.stream().map(Draft::values).toList(), !mapping.ids().isEmpty());
         return drafts.stream().map(Draft::object).toList();
@@ -90,7 +90,7 @@ final class ObjectSaver<T> {
     }
     // An object can link to an earlier object of the same call.
     boolean isSequential = mapping.links().stream().anyMatch(it -> it.target() == mapping.type());
-    return Retries.transact(
+    return Transactions.transact(
         store,
         transaction ->
             isSequential

@@ -27,7 +27,7 @@ record TypeSetup(List<ClassMapping<?>> mappings) {
     List<Optional<StoredType>> types = describe(store);
     if (!changes(store, types).isEmpty()) {
       types =
-          Retries.transact(
+          Transactions.transact(
               store,
               transaction -> {
                 changes(transaction, describe(transaction)).forEach(Runnable::run);

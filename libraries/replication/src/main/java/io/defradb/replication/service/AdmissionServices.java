@@ -6,7 +6,7 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.job.admission.PeerRefusals;
 import io.defradb.replication.job.reconcile.Question;
 import io.defradb.replication.protocol.schema.SchemaPuller;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.PeerTasks;
 import java.util.List;

@@ -30,7 +30,7 @@ class SchedulingRulesTest {
         .callMethod(Duration.class, "multipliedBy", long.class)
         .orShould()
         .callMethod(Math.class, "pow", double.class, double.class)
-        .because("a growing delay needs the jitter of io.defradb.schedule.Backoff")
+        .because("a growing delay needs the jitter of io.defradb.retry.Backoff")
         .check(classes);
   }
 

@@ -1,5 +1,6 @@
 package io.defradb.compare.row;
 
+import io.defradb.multiformats.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -18,15 +19,7 @@ public final class ValueHash {
 
   private static final long NULL = 0;
 
-  private final MessageDigest digest;
-
-  public ValueHash() {
-    try {
-      digest = MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("Every Java runtime has SHA-256", e);
-    }
-  }
+  private final MessageDigest digest = Sha256.newDigest();
 
   /** Returns the hash of a value of a row, whose writer may have marked it as left out. */
   public long of(@Nullable Object value, boolean isOmitted) {

@@ -56,7 +56,7 @@ public final class HolePunching {
   private final FairShareLimiter<PeerId> requested =
       new FairShareLimiter<>(PEERS_MAX, ATTEMPTS_MAX);
 
-  private final UpgradeBackoff backoff = new UpgradeBackoff();
+  private final FailedUpgrades backoff = new FailedUpgrades();
 
   /** The open direct connections and the times at which they were opened. */
   private final Map<Connection, Long> openedNanos = new HashMap<>();

@@ -4,7 +4,7 @@ import io.defradb.event.EventBus;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.libp2p.transport.EventLoop;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Scheduler;
 import io.defradb.schedule.Task;

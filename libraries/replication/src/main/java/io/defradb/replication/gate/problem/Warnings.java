@@ -15,7 +15,7 @@ import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.logging.Loggers;
 import io.defradb.replication.Warning;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Scheduler;
 import io.defradb.schedule.Task;

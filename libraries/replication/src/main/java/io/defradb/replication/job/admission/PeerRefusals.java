@@ -10,7 +10,7 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
 import io.defradb.replication.gate.Refusals;
 import io.defradb.replication.protocol.schema.SchemaPuller;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.PeerTasks;
 import io.defradb.schedule.Scheduler;

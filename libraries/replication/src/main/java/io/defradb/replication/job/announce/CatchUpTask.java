@@ -7,7 +7,7 @@ import io.defradb.multiformats.Cid;
 import io.defradb.replication.job.announce.LocalChanges.Newest;
 import io.defradb.replication.job.announce.SubscriberCatchUp.Services;
 import io.defradb.replication.protocol.push.PushLog;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Task;
 import java.time.Duration;

@@ -17,7 +17,7 @@ import io.defradb.replication.gate.PeerRules;
 import io.defradb.replication.protocol.push.BundledBlocks;
 import io.defradb.replication.protocol.push.PushLog;
 import io.defradb.replication.protocol.topic.CommitTopics;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Scheduler;
 import io.defradb.schedule.Task;

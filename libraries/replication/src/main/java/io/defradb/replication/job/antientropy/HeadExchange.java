@@ -27,7 +27,7 @@ import io.defradb.replication.protocol.headexchange.ExchangeProtocol;
 import io.defradb.replication.protocol.headexchange.ExchangeRequest;
 import io.defradb.replication.protocol.rpc.ProtocolServer;
 import io.defradb.replication.protocol.topic.SubscribedTopics;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Scheduler;
 import io.defradb.schema.CollectionVersion;

@@ -25,7 +25,7 @@ import io.defradb.replication.protocol.erasure.ErasureServer;
 import io.defradb.replication.protocol.rpc.ProtocolServer;
 import io.defradb.replication.protocol.rpc.RpcServer;
 import io.defradb.replication.protocol.subdag.SubDags;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.PeerTasks;
 import io.defradb.schedule.Scheduler;

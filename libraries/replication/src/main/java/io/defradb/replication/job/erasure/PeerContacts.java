@@ -5,7 +5,7 @@ import io.defradb.db.erasure.OrderProcessor;
 import io.defradb.db.erasure.PeerRecords;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.PeerTasks;
 import io.defradb.schedule.Scheduler;

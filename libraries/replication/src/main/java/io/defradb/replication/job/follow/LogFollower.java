@@ -13,7 +13,7 @@ import io.defradb.replication.gate.changes.PullRequest;
 import io.defradb.replication.gate.digest.ChainHeads;
 import io.defradb.replication.protocol.headexchange.DocumentFetcher;
 import io.defradb.replication.protocol.pull.PullClient;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.RetryTimer;
 import io.defradb.schedule.Scheduler;
 import io.defradb.schedule.TaskScope;

@@ -5,7 +5,7 @@ import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.Scheduler;
 import io.defradb.schedule.Task;
 import io.defradb.schedule.TaskScope;

@@ -11,7 +11,7 @@ import io.defradb.replication.gate.problem.PushFailures;
 import io.defradb.replication.job.reconcile.Occasion;
 import io.defradb.replication.job.reconcile.Question;
 import io.defradb.replication.job.reconcile.Reconcilers;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Scheduler;
 import io.defradb.schedule.Task;

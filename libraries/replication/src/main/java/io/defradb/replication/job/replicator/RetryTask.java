@@ -4,7 +4,7 @@ import io.defradb.document.DocId;
 import io.defradb.error.Causes;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Task;
 import java.time.Duration;

@@ -8,7 +8,7 @@ import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.protocol.push.PushLog;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.RetryTimer;
 import io.defradb.schedule.Scheduler;
 import java.time.Duration;

@@ -20,7 +20,7 @@ import io.defradb.replication.LoggedCollection;
 import io.defradb.replication.gate.Members;
 import io.defradb.replication.gate.problem.CureCheck;
 import io.defradb.replication.gate.reader.SentCommit;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Scheduler;
 import io.defradb.schedule.Task;

@@ -13,7 +13,7 @@ import io.defradb.replication.job.restore.RecoveryState.Scope;
 import io.defradb.replication.protocol.docsync.SentCommits;
 import io.defradb.replication.protocol.headexchange.ExchangeProtocol;
 import io.defradb.replication.protocol.rpc.RpcException;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Scheduler;
 import io.defradb.schedule.Task;

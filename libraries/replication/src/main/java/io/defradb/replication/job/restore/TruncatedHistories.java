@@ -27,7 +27,7 @@ import io.defradb.replication.job.replicator.PushProgress;
 import io.defradb.replication.protocol.headexchange.ExchangeProtocol;
 import io.defradb.replication.protocol.keeper.KeeperClient;
 import io.defradb.replication.protocol.keeper.KeeperRequest;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Scheduler;
 import io.defradb.schedule.Task;

@@ -20,7 +20,7 @@ import io.defradb.replication.job.reconcile.Question;
 import io.defradb.replication.job.reconcile.Reconcilers;
 import io.defradb.replication.protocol.keeper.KeeperClient;
 import io.defradb.replication.protocol.keeper.KeeperRequest;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Scheduler;
 import io.defradb.schedule.Task;

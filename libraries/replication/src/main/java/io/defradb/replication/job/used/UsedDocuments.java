@@ -18,7 +18,7 @@ import io.defradb.replication.protocol.docsync.PeerHeads;
 import io.defradb.replication.protocol.headexchange.DocumentFetcher;
 import io.defradb.replication.protocol.topic.CommitTopics;
 import io.defradb.replication.protocol.topic.SubscribedTopics;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Scheduler;
 import io.defradb.schedule.Task;

@@ -16,7 +16,7 @@ import io.defradb.replication.protocol.push.HeadFetcher;
 import io.defradb.replication.protocol.rpc.Protocol;
 import io.defradb.replication.protocol.rpc.ProtocolServer;
 import io.defradb.replication.protocol.topic.RequestReplyTopics;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Scheduler;
 import io.defradb.schedule.Task;

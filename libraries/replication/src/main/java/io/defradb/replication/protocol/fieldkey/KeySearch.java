@@ -6,7 +6,7 @@ import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.protocol.subdag.SubDags;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.PeerTasks;
 import io.defradb.schema.CollectionVersion;

@@ -13,7 +13,7 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.gate.Members;
 import io.defradb.replication.gate.PeerRights;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Task;
 import io.defradb.schema.CollectionVersion;

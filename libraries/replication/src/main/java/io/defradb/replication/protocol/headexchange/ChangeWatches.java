@@ -11,7 +11,7 @@ import io.defradb.replication.gate.PeerAccess;
 import io.defradb.replication.gate.PeerView;
 import io.defradb.replication.protocol.rpc.Protocol;
 import io.defradb.replication.protocol.rpc.ProtocolServer;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Scheduler;
 import io.defradb.schedule.Task;

@@ -11,7 +11,7 @@ import io.defradb.multiformats.Cid;
 import io.defradb.replication.protocol.push.KeySource;
 import io.defradb.replication.protocol.rpc.ProtocolServer;
 import io.defradb.replication.protocol.topic.RequestReplyTopics;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -10,7 +10,7 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.gate.problem.Warnings;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Scheduler;
 import io.defradb.schedule.Task;

@@ -6,7 +6,7 @@ import io.defradb.db.merge.MergeRequest;
 import io.defradb.db.merge.PendingCommit;
 import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Cid;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Scheduler;
 import io.defradb.schedule.Task;

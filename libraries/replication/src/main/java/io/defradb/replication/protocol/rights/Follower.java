@@ -15,7 +15,7 @@ import io.defradb.replication.PeerCodec;
 import io.defradb.replication.gate.Offer;
 import io.defradb.replication.gate.PeerRights;
 import io.defradb.replication.gate.reader.RightsPage;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Task;
 import io.defradb.schema.CollectionVersion;

@@ -20,7 +20,7 @@ import io.defradb.replication.gate.reader.KnownRights;
 import io.defradb.replication.gate.reader.RightsReader;
 import io.defradb.replication.protocol.push.HeadFetcher;
 import io.defradb.replication.protocol.rpc.ProtocolServer;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Scheduler;
 import io.defradb.schedule.Task;

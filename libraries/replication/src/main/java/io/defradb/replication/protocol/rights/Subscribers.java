@@ -10,7 +10,7 @@ import io.defradb.replication.LoggedCollection;
 import io.defradb.replication.gate.Offer;
 import io.defradb.replication.gate.PeerRights;
 import io.defradb.replication.gate.reader.RightsReader;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Task;
 import java.time.Duration;

@@ -13,7 +13,7 @@ import io.defradb.replication.gate.digest.ChainHeads;
 import io.defradb.replication.job.follow.IncomingDocuments;
 import io.defradb.replication.job.follow.LocalDocuments;
 import io.defradb.replication.job.replicator.Backlog;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.RetryTimer;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;

@@ -11,7 +11,7 @@ import io.defradb.logging.Loggers;
 import io.defradb.replication.gate.problem.PushFailures;
 import io.defradb.replication.protocol.pull.PullServer;
 import io.defradb.replication.protocol.rpc.RpcServer;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.RetryTimer;
 import java.time.Duration;
 import java.util.List;

@@ -10,7 +10,7 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.replication.Warning;
 import io.defradb.replication.service.LinkServices;
-import io.defradb.schedule.Backoff;
+import io.defradb.retry.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Task;
 import java.time.Duration;

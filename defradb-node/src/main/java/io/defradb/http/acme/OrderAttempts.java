@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Spaces the orders of a certificate, so that they stay within the authority's rate limits. Its
  * state is in a file, because a supervisor restarts a failed node every few seconds.
  */
-final class OrderBackoff {
+final class OrderAttempts {
   /** The pauses after failed orders. Let's Encrypt allows five failed validations per hour. */
   private static final Backoff PAUSES =
       Backoff.intervals(Stream.of(1, 4, 15, 45, 120, 360).map(Duration::ofMinutes).toList());
@@ -33,7 +33,7 @@ final class OrderBackoff {
   private final InstantSource clock;
   private State state;
 
-  OrderBackoff(Path file, InstantSource clock) {
+  OrderAttempts(Path file, InstantSource clock) {
     this.file = file;
     this.clock = clock;
     this.state = read(file);

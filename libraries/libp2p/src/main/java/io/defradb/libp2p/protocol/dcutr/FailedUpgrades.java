@@ -12,7 +12,7 @@ import java.util.Set;
  * Applies a per-peer backoff after NAT hole punching (libp2p DCUtR) has failed to upgrade a relayed
  * connection to a direct one. The delay grows with each failure, up to an hour. Thread-safe.
  */
-final class UpgradeBackoff {
+final class FailedUpgrades {
   private static final int PEERS_MAX = 512;
   private static final Backoff PAUSES =
       Backoff.of(

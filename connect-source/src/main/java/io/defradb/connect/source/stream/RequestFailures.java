@@ -5,32 +5,32 @@ import io.defradb.connect.settings.OutageLog;
 import io.defradb.connect.source.settings.ReadLimits;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.retry.Backoff;
 import java.time.Duration;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Computes the Kafka source's retry backoff: a pause that grows with each consecutive failed
- * request to the DefraDB node. The first failure is logged, later ones increasingly rarely. For one
+ * Counts the consecutive failed requests of the Kafka source, and decides whether and when to retry. The first failure is logged, later ones increasingly rarely. For one
  * thread.
  */
-public final class Backoff {
-  private static final Logger LOG = LoggerFactory.getLogger(Backoff.class);
+public final class RequestFailures {
+  private static final Logger LOG = LoggerFactory.getLogger(RequestFailures.class);
   private static final Duration FIRST = Duration.ofMillis(200);
 
   private final String what;
   private final ReadLimits limits;
-  private final io.defradb.retry.Backoff backoff;
+  private final Backoff backoff;
   private long failures;
 
   /**
    * @param what name of the requested data in log lines
    */
-  public Backoff(String what, ReadLimits limits) {
+  public RequestFailures(String what, ReadLimits limits) {
     this.what = what;
     this.limits = limits;
-    this.backoff = io.defradb.retry.Backoff.doubling(FIRST, limits.pauseMax());
+    this.backoff = Backoff.doubling(FIRST, limits.pauseMax());
   }
 
   /**

@@ -9,12 +9,12 @@ import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-class UpgradeBackoffTest {
+class FailedUpgradesTest {
   private static final PeerId PEER = PeerId.of(MemoryHosts.key("peer").publicKey());
   private static final Set<Multiaddr> HOME = Set.of(Multiaddr.parse("/ip4/192.0.2.1/tcp/1"));
   private static final Set<Multiaddr> OFFICE = Set.of(Multiaddr.parse("/ip4/192.0.2.2/tcp/1"));
 
-  private final UpgradeBackoff backoff = new UpgradeBackoff();
+  private final FailedUpgrades backoff = new FailedUpgrades();
 
   @Test
   void givenManyFailures_whenThePeerGetsOtherAddresses_thenThePausesBeginAnew() {

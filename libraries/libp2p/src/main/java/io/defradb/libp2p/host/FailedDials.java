@@ -16,7 +16,7 @@ import java.util.SequencedMap;
  * For local and private addresses, where a dial is cheap and a restart short, it is n² tenths of a
  * second, at most 5 s. Used on the host's event loop only.
  */
-final class DialBackoff {
+final class FailedDials {
   private static final int ADDRESSES_MAX = 4096;
   private static final Backoff PUBLIC =
       Backoff.growing(n -> Duration.ofSeconds(5 + (long) n * n), Duration.ofMinutes(5));

@@ -8,12 +8,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Repeats work after a transaction conflict, with a random delay so that writers take turns. */
-final class Retries {
+final class Transactions {
   private static final int RETRIES_MAX = 99;
   private static final Backoff BACKOFF =
       new Backoff(Backoff.growing(Duration::ofMillis, Duration.ofMillis(RETRIES_MAX)).steps(), 1);
 
-  private Retries() {}
+  private Transactions() {}
 
   static <R extends @Nullable Object> R transact(
       DocumentStore store, Function<DocumentStore, R> work) {
