@@ -58,7 +58,7 @@ public final class BackupWriter {
     this.progress = progress;
     this.stored = stored;
     if (!isFull && !earlier.isEmpty()) { // a table that the last backup lacks does not return
-      for (StoreFile file : earlier.get(earlier.size() - 1).manifest().files()) {
+      for (StoreFile file : earlier.getLast().manifest().files()) {
         if (!file.id().isEmpty() && stored.isRestorable(file)) {
           reusable.put(file.id(), file);
         }
@@ -156,8 +156,7 @@ public final class BackupWriter {
 
   /** Rejects a second node, whose backups would displace those of the first under a keep rule. */
   private void requireSameNode(BackupManifest manifest) {
-    if (!earlier.isEmpty()
-        && !peerKey(earlier.get(earlier.size() - 1).manifest()).equals(peerKey(manifest))) {
+    if (!earlier.isEmpty() && !peerKey(earlier.getLast().manifest()).equals(peerKey(manifest))) {
       throw new DefraException(
           ErrorCode.INVALID_ARGUMENT,
           "the target has the backups of a node with another peer key: choose another target");
@@ -171,7 +170,7 @@ public final class BackupWriter {
         || earlier.stream().anyMatch(backup -> backup.manifest().isOfSameStore(manifest))) {
       return;
     }
-    BackupManifest newest = earlier.get(earlier.size() - 1).manifest();
+    BackupManifest newest = earlier.getLast().manifest();
     // A backup without a store ID may differ only in its feed, which a crash has renewed.
     if (!newest.storeId().isEmpty() || manifest.seq() < newest.seq()) {
       throw new DefraException(

@@ -66,7 +66,8 @@ public final class TarReader extends TarArchiveInputStream {
     try {
       return TarUtils.verifyCheckSum(header)
           && (METADATA_TYPES.indexOf(header[TYPE_OFFSET]) < 0
-              || TarUtils.parseOctalOrBinary(header, SIZE_OFFSET, TarConstants.SIZELEN) <= METADATA_BYTES_MAX);
+              || TarUtils.parseOctalOrBinary(header, SIZE_OFFSET, TarConstants.SIZELEN)
+                  <= METADATA_BYTES_MAX);
     } catch (IllegalArgumentException notANumber) {
       return false;
     }

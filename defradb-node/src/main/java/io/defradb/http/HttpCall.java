@@ -92,7 +92,7 @@ public final class HttpCall {
   /** Returns the value of a query parameter, decoded, or {@code null} if it is missing. */
   public @Nullable String query(String name) {
     List<String> values = request.query.get(name);
-    return values == null ? null : values.get(0);
+    return values == null ? null : values.getFirst();
   }
 
   /**

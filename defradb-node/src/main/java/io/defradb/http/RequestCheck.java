@@ -80,12 +80,12 @@ public final class RequestCheck {
           if (values.size() > 1 || declared.put(parameter.name(), values) != null) {
             throw invalid("the parameter " + name + " occurs twice; give it once");
           }
-          if (values.get(0).isBlank() && !parameter.mayBeEmpty()) {
+          if (values.getFirst().isBlank() && !parameter.mayBeEmpty()) {
             throw invalid(
                 "the parameter " + name + " is empty; give a value, or omit the parameter");
           }
           if (parameter.isBoolean()) {
-            GoSyntax.parseBool(name, values.get(0));
+            GoSyntax.parseBool(name, values.getFirst());
           }
         });
     return declared;

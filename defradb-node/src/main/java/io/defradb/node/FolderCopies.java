@@ -103,7 +103,7 @@ final class FolderCopies implements OtherCopies {
 
   @Override
   public Optional<String> find(ErasureOrder order) {
-    Search search = waiting.computeIfAbsent(order.id(), any -> new Search());
+    Search search = waiting.computeIfAbsent(order.id(), _ -> new Search());
     Copy copy = search.run(order);
     if (copy == null) {
       waiting.remove(order.id());

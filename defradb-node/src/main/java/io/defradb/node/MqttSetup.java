@@ -127,7 +127,7 @@ final class MqttSetup {
           ErrorCode.INVALID_CONFIG,
           "both the fleet and --mqtt-file give this node a broker: remove one");
     }
-    ofFleet.ifPresent(any -> requireDisk(config));
+    ofFleet.ifPresent(_ -> requireDisk(config));
     if (ofFleet.isPresent()
         && config.mqtt().username().isEmpty()
         && !config.mqtt().password().isEmpty()) {

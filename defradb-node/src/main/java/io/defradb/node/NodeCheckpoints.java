@@ -182,7 +182,7 @@ final class NodeCheckpoints implements CheckpointSource {
     @Override
     public InputStream open(String name) throws IOException {
       checkpoint.requireIntact(name); // a damaged backup must not replace the good ones
-      return Files.newInputStream(checkpoint.parts().get(0).path().resolveSibling(name));
+      return Files.newInputStream(checkpoint.parts().getFirst().path().resolveSibling(name));
     }
 
     @Override

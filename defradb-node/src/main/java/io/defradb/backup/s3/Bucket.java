@@ -58,7 +58,7 @@ final class Bucket {
         Client.s3()
             .region(region.isEmpty() ? "us-east-1" : region)
             .credentials(credentials(variables))
-            .baseUrlFactory((service, any) -> bucketUrl)
+            .baseUrlFactory((service, _) -> bucketUrl)
             .connectTimeout(10, TimeUnit.SECONDS)
             .readTimeout(60, TimeUnit.SECONDS)
             .httpClient(

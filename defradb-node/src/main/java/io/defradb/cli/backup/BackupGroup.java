@@ -62,7 +62,7 @@ public final class BackupGroup {
     }
     print(call, json.endArray());
     if (!damages.isEmpty()) {
-      throw damages.get(0);
+      throw damages.getFirst();
     }
   }
 

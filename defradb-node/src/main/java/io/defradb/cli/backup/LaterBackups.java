@@ -64,7 +64,7 @@ final class LaterBackups {
 
   /** Returns the manifest of the newest backup, which may be the restored backup. */
   BackupManifest newest() {
-    return (newestFirst.isEmpty() ? restored : newestFirst.get(0)).manifest();
+    return (newestFirst.isEmpty() ? restored : newestFirst.getFirst()).manifest();
   }
 
   /** Applies the settings that were closed in the backups whose changes the node has lost. */

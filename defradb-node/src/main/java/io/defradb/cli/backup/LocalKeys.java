@@ -156,7 +156,7 @@ final class LocalKeys {
     needed.put(name, fingerprint);
     Secret passphrase = settings.backupPassphrase();
     Bytes key = passphrase.isGiven() ? borrow(repository, newer, passphrase).get(name) : null;
-    included.compute(name, (any, former) -> key);
+    included.compute(name, (_, former) -> key);
     return true;
   }
 

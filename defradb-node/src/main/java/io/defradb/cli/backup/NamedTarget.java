@@ -29,7 +29,7 @@ record NamedTarget(Call call, String name) {
 
   /** Returns the target that is the command's argument. */
   static NamedTarget of(Call call) {
-    return new NamedTarget(call, call.arguments().get(0));
+    return new NamedTarget(call, call.arguments().getFirst());
   }
 
   boolean isStream() {

@@ -31,7 +31,7 @@ final class VerifyCommand {
     String parent = call.text("temp-dir").orElse(System.getProperty("java.io.tmpdir"));
     TemporaryRestore.read(
         call,
-        call.arguments().get(0),
+        call.arguments().getFirst(),
         BackupGroup.number(call, "backup", 1, 0),
         call.console().folder().resolve(parent),
         (backup, store, keyWarnings) -> {

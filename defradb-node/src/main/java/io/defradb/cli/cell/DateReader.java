@@ -86,6 +86,6 @@ public record DateReader(DateStyle style, int firstYear, ZoneId zone) {
               + zone
               + ", because the clocks change: add its offset, such as +01:00");
     }
-    return offsets.get(0).getId();
+    return offsets.getFirst().getId();
   }
 }

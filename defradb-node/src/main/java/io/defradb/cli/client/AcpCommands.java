@@ -87,7 +87,7 @@ final class AcpCommands {
             "PUT",
             "/acp/node/owner",
             Map.of(),
-            JsonBody.object().text("owner", call.arguments().get(0)).bytes()));
+            JsonBody.object().text("owner", call.arguments().getFirst()).bytes()));
   }
 
   private static void addPolicy(Call call) throws IOException {

@@ -36,7 +36,7 @@ final class ActivityCommands {
                 NodeCall.of(call)
                     .send(
                         "DELETE",
-                        path + "/" + OneShotClient.escape(call.arguments().get(0)),
+                        path + "/" + OneShotClient.escape(call.arguments().getFirst()),
                         Map.of(),
                         null))
         .taking(Arguments.exactly(1, "<id>"));

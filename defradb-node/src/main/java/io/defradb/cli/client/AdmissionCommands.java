@@ -51,7 +51,7 @@ final class AdmissionCommands {
         .post(
             PATH,
             JsonBody.object()
-                .text("peer", call.arguments().get(0))
+                .text("peer", call.arguments().getFirst())
                 .texts("collections", collections));
   }
 }

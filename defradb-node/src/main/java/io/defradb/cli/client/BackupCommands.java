@@ -52,7 +52,7 @@ final class BackupCommands {
 
   private static void importFile(Call call) throws IOException {
     NodeCall node = NodeCall.of(call);
-    String path = call.arguments().get(0);
+    String path = call.arguments().getFirst();
     JsonBody body =
         path.equals(STREAM)
             ? JsonBody.object().text("upload", ExportTransfer.upload(call, node))
@@ -76,7 +76,7 @@ final class BackupCommands {
     if (!format.equals("json")) {
       throw new CommandException("invalid export format");
     }
-    String path = call.arguments().get(0);
+    String path = call.arguments().getFirst();
     JsonBody body =
         addChoices(call, JsonBody.object())
             .text("filepath", path)

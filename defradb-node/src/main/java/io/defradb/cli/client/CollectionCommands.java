@@ -176,7 +176,7 @@ final class CollectionCommands {
     String path = path(call, node);
     Map<String, String> parameters =
         call.isOn("show-deleted") ? Map.of("show_deleted", "true") : Map.of();
-    node.print(node.get(document(path, call.arguments().get(0)), parameters));
+    node.print(node.get(document(path, call.arguments().getFirst()), parameters));
   }
 
   private static void docIds(Call call) throws IOException {

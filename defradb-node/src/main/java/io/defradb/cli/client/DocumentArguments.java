@@ -78,7 +78,7 @@ final class DocumentArguments implements AutoCloseable {
     if (call.arguments().isEmpty()) {
       throw new CommandException("document or file must be defined");
     }
-    return call.arguments().get(0).equals("-")
+    return call.arguments().getFirst().equals("-")
         ? new DocumentArguments("standard input", call.console().in())
         : new DocumentArguments(
             "document", new ByteArrayInputStream(JsonBody.utf8(call.argument(0).orElseThrow())));

@@ -66,7 +66,7 @@ final class ErasureCommands {
     node.print(
         call.arguments().isEmpty()
             ? JsonBody.utf8(orders(node).toString())
-            : node.get(ORDERS + "/" + OneShotClient.escape(call.arguments().get(0)), Map.of()));
+            : node.get(ORDERS + "/" + OneShotClient.escape(call.arguments().getFirst()), Map.of()));
   }
 
   /** Returns the summaries of all orders, the oldest first. */
@@ -75,7 +75,7 @@ final class ErasureCommands {
     JsonNode page;
     do {
       Map<String, String> after =
-          orders.isEmpty() ? Map.of() : Map.of("after", id(orders.get(orders.size() - 1)));
+          orders.isEmpty() ? Map.of() : Map.of("after", id(orders.getLast()));
       page = NodeCall.parse(node.get(ORDERS, after));
       page.forEach(orders::add);
     } while (!page.isEmpty());
@@ -96,7 +96,7 @@ final class ErasureCommands {
   }
 
   private static void repeat(Call call) throws IOException {
-    String file = call.arguments().get(0);
+    String file = call.arguments().getFirst();
     String text = file.equals("-") ? call.console().readInput() : call.console().readFile(file);
     NodeCall node = NodeCall.of(call);
     List<String> lines = text.lines().filter(each -> !each.isBlank()).toList();
@@ -155,7 +155,7 @@ final class ErasureCommands {
     NodeCall.of(call)
         .send(
             method,
-            "/erasure/peers/" + OneShotClient.escape(call.arguments().get(0)),
+            "/erasure/peers/" + OneShotClient.escape(call.arguments().getFirst()),
             Map.of(),
             null);
   }

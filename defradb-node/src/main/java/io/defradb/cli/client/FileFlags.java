@@ -35,7 +35,7 @@ record FileFlags(Call call) {
 
   /** Returns the name of the file; {@code -} stands for a standard stream. */
   String file() {
-    return call.arguments().isEmpty() ? "-" : call.arguments().get(0);
+    return call.arguments().isEmpty() ? "-" : call.arguments().getFirst();
   }
 
   /** Returns the name that keeps appended files with equal content apart; empty = none. */

@@ -37,7 +37,7 @@ final class FleetApplyCommand {
   private static void apply(Call call, BooleanSupplier isTerminal) throws IOException {
     Console console = call.console();
     PrintStream out = console.out();
-    String file = call.arguments().get(0);
+    String file = call.arguments().getFirst();
     boolean isInput = file.equals("-");
     byte[] yaml = JsonBody.utf8(isInput ? console.readInput() : console.readFile(file));
     NodeCall node = NodeCall.of(call);

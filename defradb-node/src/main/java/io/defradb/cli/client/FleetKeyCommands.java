@@ -39,7 +39,7 @@ final class FleetKeyCommands {
 
   private static void export(Call call) throws IOException {
     Console console = call.console();
-    String file = call.arguments().get(0);
+    String file = call.arguments().getFirst();
     if (file.equals("-")) {
       throw new CommandException("the key is not printed: name a file");
     }
@@ -83,7 +83,7 @@ final class FleetKeyCommands {
 
   private static void restore(Call call) throws IOException {
     Console console = call.console();
-    String file = call.arguments().get(0);
+    String file = call.arguments().getFirst();
     String key = file.equals("-") ? console.readInput() : console.readFile(file);
     NodeCall.of(call).post("/fleet/key/import", JsonBody.object().text("key", key));
     console.out().println("The hub has the fleet's key.");

@@ -21,7 +21,7 @@ final class FleetMemberCommands {
             "admit",
             "Admit a device that only a revoked hub has certified",
             call -> {
-              String name = call.arguments().get(0);
+              String name = call.arguments().getFirst();
               NodeCall.of(call).post("/fleet/admit", JsonBody.object().text("name", name));
               call.console()
                   .out()
@@ -45,7 +45,7 @@ final class FleetMemberCommands {
   }
 
   private static void change(Call call, BooleanSupplier isTerminal) throws IOException {
-    String name = call.arguments().get(0);
+    String name = call.arguments().getFirst();
     if (Stream.of("label", "remove-label", "role").noneMatch(call::isGiven)) {
       throw new CommandException("name a change with --label, --remove-label or --role");
     }
@@ -67,7 +67,7 @@ final class FleetMemberCommands {
             "join",
             "Redeem a new token on a running device; - reads standard input",
             call -> {
-              String token = call.arguments().get(0);
+              String token = call.arguments().getFirst();
               NodeCall.of(call)
                   .post(
                       "/fleet/join",
@@ -88,7 +88,7 @@ final class FleetMemberCommands {
   }
 
   private static void revoke(Call call, BooleanSupplier isTerminal) throws IOException {
-    String name = call.arguments().get(0);
+    String name = call.arguments().getFirst();
     new StrandingCall(call, isTerminal)
         .postAfterWait(
             "/fleet/revoke",

@@ -68,7 +68,9 @@ final class LoginCommands {
 
   private static void createKey(Call call) throws IOException {
     JsonBody body =
-        JsonBody.object().text("name", call.arguments().get(0)).texts("roles", call.list("role"));
+        JsonBody.object()
+            .text("name", call.arguments().getFirst())
+            .texts("roles", call.list("role"));
     call.text("expires-in").ifPresent(age -> body.text("expiresIn", age));
     if (call.isOn("inherit")) {
       body.json("inherit", "true");
@@ -92,7 +94,7 @@ final class LoginCommands {
   }
 
   private static String first(Call call) {
-    return OneShotClient.escape(call.arguments().get(0));
+    return OneShotClient.escape(call.arguments().getFirst());
   }
 
   private static void send(Call call, String method, String path, @Nullable JsonBody body)

@@ -67,7 +67,7 @@ final class MqttCommands {
 
     JsonBody body =
         JsonBody.object()
-            .text("topic", call.arguments().get(0))
+            .text("topic", call.arguments().getFirst())
             .text("payload", call.argument(1).orElseThrow())
             .text("rules", call.text("file").map(call.console()::readFile))
             .textsIfAny("labels", FleetInviteCommand.labels(call));

@@ -148,7 +148,7 @@ final class P2pCommands {
     long limit = Long.parseLong(call.text("limit").orElse("1000"));
     JsonBody body =
         JsonBody.object()
-            .json("Info", peer(call.arguments().get(0).strip()))
+            .json("Info", peer(call.arguments().getFirst().strip()))
             .textsIfAny("Collections", call.list("collection"))
             .json("Limit", Long.toString(limit));
     byte[] response = node.post("/p2p/compare", body);
@@ -195,7 +195,7 @@ final class P2pCommands {
   }
 
   private static void sendNames(Call call, String method, String path, Map<String, String> query) {
-    List<String> names = names(call.arguments().get(0));
+    List<String> names = names(call.arguments().getFirst());
     NodeCall.of(call).send(method, path, query, JsonBody.utf8(JsonBody.array(names)));
   }
 
@@ -248,7 +248,7 @@ final class P2pCommands {
             name,
             summary,
             call -> {
-              String given = call.arguments().get(0).strip();
+              String given = call.arguments().getFirst().strip();
               String peer = peer(given);
               JsonBody body =
                   JsonBody.object()

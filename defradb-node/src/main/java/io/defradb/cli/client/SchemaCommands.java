@@ -72,7 +72,7 @@ final class SchemaCommands {
                             "POST",
                             "/schema/default",
                             Map.of(),
-                            JsonBody.utf8(call.arguments().get(0))))
+                            JsonBody.utf8(call.arguments().getFirst())))
             .taking(Arguments.exactly(1, "<versionID>")));
   }
 
@@ -152,7 +152,7 @@ final class SchemaCommands {
   }
 
   private static void pull(Call call) throws IOException {
-    String peer = call.arguments().get(0).strip();
+    String peer = call.arguments().getFirst().strip();
     JsonBody body =
         JsonBody.object()
             .textsIfAny("Collections", call.list("collection"))

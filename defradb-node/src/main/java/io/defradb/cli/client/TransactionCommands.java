@@ -45,6 +45,6 @@ final class TransactionCommands {
   }
 
   private static String path(Call call) {
-    return "/tx/" + Long.toUnsignedString(NodeCall.unsigned(call.arguments().get(0)));
+    return "/tx/" + Long.toUnsignedString(NodeCall.unsigned(call.arguments().getFirst()));
   }
 }

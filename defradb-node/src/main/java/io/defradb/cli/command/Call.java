@@ -42,7 +42,7 @@ public record Call(
   /** Returns the value of a flag. */
   public Optional<String> text(String flag) {
     List<String> values = list(flag);
-    return values.isEmpty() ? Optional.empty() : Optional.of(values.get(values.size() - 1));
+    return values.isEmpty() ? Optional.empty() : Optional.of(values.getLast());
   }
 
   public boolean isOn(String flag) {

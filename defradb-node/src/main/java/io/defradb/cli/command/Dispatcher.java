@@ -125,7 +125,7 @@ public final class Dispatcher {
     if (error != null && command.arguments().equals(Arguments.none())) {
       error =
           "unknown command \"%s\" for \"%s\""
-              .formatted(parsed.arguments().get(0), String.join(" ", route.words()));
+              .formatted(parsed.arguments().getFirst(), String.join(" ", route.words()));
     }
     if (error != null) {
       throw new CommandException(error);

@@ -175,7 +175,7 @@ final class FlagParser {
     if (items.stream().anyMatch(String::isBlank)) {
       throw invalid(flag, list, "an item of the list is empty");
     }
-    values.computeIfAbsent(flag.name(), none -> new ArrayList<>()).addAll(items);
+    values.computeIfAbsent(flag.name(), _ -> new ArrayList<>()).addAll(items);
   }
 
   private static CommandException invalid(Flag flag, String value, String error) {

@@ -92,7 +92,7 @@ final class ConfigFile {
     Map<String, Object> values = readText(text);
     Set<String> keys = new HashSet<>();
     if (parse(text) instanceof MappingNode map) {
-      flatten("", map, (key, any) -> keys.add(key));
+      flatten("", map, (key, _) -> keys.add(key));
     }
     keys.removeIf(key -> !values.getOrDefault(key, "").equals(""));
     return keys;
@@ -124,7 +124,7 @@ final class ConfigFile {
         flatten(
             "",
             map,
-            (key, value) -> values.compute(key, (any, former) -> value == null ? former : value));
+            (key, value) -> values.compute(key, (_, former) -> value == null ? former : value));
       } else if (root != null && !root.getTag().equals(Tag.NULL)) {
         throw new CommandException("While parsing config: yaml: the file holds no settings");
       }

@@ -54,7 +54,7 @@ final class MisspelledSettings {
         nearest(name.group(1))
             .filter(it -> !variables.contains(it.variable()))
             .map(it -> ": did you mean " + it.variable() + "?")
-            .or(() -> Optional.of("").filter(any -> TELLING.matcher(variable).matches()))
+            .or(() -> Optional.of("").filter(_ -> TELLING.matcher(variable).matches()))
             .ifPresent(advice -> mistakes.add(variable + " is not a setting" + advice));
       }
     }

@@ -39,10 +39,10 @@ public final class RestoredConfig {
     for (Setting setting : SecuritySettings.ALL) {
       if (!SecuritySettings.PROTECTIONS.contains(setting)
           || !SecuritySettings.isDefault(later, setting)) {
-        saved.compute(setting.key(), (key, any) -> later.get(key));
+        saved.compute(setting.key(), (key, _) -> later.get(key));
       }
     }
-    saved.compute(Setting.DURABILITY.key(), (key, any) -> later.get(key));
+    saved.compute(Setting.DURABILITY.key(), (key, _) -> later.get(key));
   }
 
   /**
@@ -101,7 +101,7 @@ public final class RestoredConfig {
             .distinct()
             .filter(setting -> !hasValueOf(setting, other))
             .toList();
-    closed.forEach(setting -> saved.compute(setting.key(), (key, any) -> other.get(key)));
+    closed.forEach(setting -> saved.compute(setting.key(), (key, _) -> other.get(key)));
     return closed.stream().map(Setting::key).toList();
   }
 

@@ -60,14 +60,14 @@ final class ChangeSecretCommand {
   }
 
   private static String read(Call call) throws IOException {
-    String file = call.arguments().get(0);
+    String file = call.arguments().getFirst();
     List<String> lines =
         (file.equals("-") ? call.console().readInput() : call.console().readFile(file))
             .lines()
             .toList();
-    if (lines.size() != 1 || lines.get(0).isBlank()) {
+    if (lines.size() != 1 || lines.getFirst().isBlank()) {
       throw new CommandException("the new secret must be one line of text");
     }
-    return lines.get(0);
+    return lines.getFirst();
   }
 }

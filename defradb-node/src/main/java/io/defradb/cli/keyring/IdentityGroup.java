@@ -57,7 +57,7 @@ public final class IdentityGroup {
   }
 
   private static void makeToken(Call call) {
-    String key = call.arguments().get(0);
+    String key = call.arguments().getFirst();
     Identity identity =
         call.text("type").isPresent()
             ? Identity.parse(type(call), IdentityKeyReader.hex(call.console(), key))

@@ -86,7 +86,7 @@ public final class KeyringGroup {
   }
 
   private static void export(Call call) {
-    byte[] key = keyring(call).get(call.arguments().get(0)).orElseThrow(FileKeyring::notFound);
+    byte[] key = keyring(call).get(call.arguments().getFirst()).orElseThrow(FileKeyring::notFound);
     call.console().out().println(HexFormat.of().formatHex(key));
   }
 

@@ -51,7 +51,7 @@ public final class ExportedKeys implements Closeable {
             other.name(),
             document -> {
               Map<String, @Nullable Object> parts = notation.document(fields, document.fields());
-              Object key = fields.size() == 1 ? parts.get(fields.get(0).name()) : parts;
+              Object key = fields.size() == 1 ? parts.get(fields.getFirst().name()) : parts;
               if (key != null) { // a hidden field is null
                 keys.add(new StoredRow(document.docId(), Map.of(KEY, key)));
               }

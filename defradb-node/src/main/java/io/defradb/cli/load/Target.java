@@ -172,7 +172,7 @@ public record Target(
     if (similar.size() > 1) { // --create adds rowID beside the field of a column Row ID
       similar = similar.stream().filter(it -> !generated.contains(it.name())).toList();
     }
-    return similar.size() == 1 ? similar.get(0) : null;
+    return similar.size() == 1 ? similar.getFirst() : null;
   }
 
   /** Returns the names of the fields, for a message. */

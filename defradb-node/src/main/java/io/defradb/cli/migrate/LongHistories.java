@@ -30,7 +30,7 @@ record LongHistories(NodeApi source) {
       if (lowest.equals(last)) {
         break;
       }
-      newest.add(0, lowest.cid());
+      newest.addFirst(lowest.cid());
       last = lowest;
     }
     return newest;

@@ -59,7 +59,8 @@ final class TemporaryAccess implements AutoCloseable {
     if (!granted.isEmpty()) {
       throw new CommandException(
           "the old node has not revoked the relation %s of %s to %d documents, such as %s: delete it there"
-              .formatted(documents.relation(), documents.reader(), granted.size(), granted.get(0)));
+              .formatted(
+                  documents.relation(), documents.reader(), granted.size(), granted.getFirst()));
     }
   }
 

@@ -65,7 +65,7 @@ record CsvLayout(
       List<String> names = options.columns();
       return new CsvLayout(sample.delimiter(), skip, false, names, Set.of(names.size()), -1, false);
     }
-    CsvLine header = options.skip() == null ? header(sample, isField) : sample.rows().get(0);
+    CsvLine header = options.skip() == null ? header(sample, isField) : sample.rows().getFirst();
     List<String> names = names(header);
     if (options.delimiter() == null && names.size() == 1 && header.quoted().isEmpty()) {
       requireNoDelimiter(header);
@@ -108,8 +108,9 @@ record CsvLayout(
 
   /** Returns whether the file is one named column, whose values may contain other delimiters. */
   private static boolean isSingleColumn(CsvSample sample, Predicate<String> isField) {
-    return CsvSample.names(sample.rows().get(0), isField) == 1
-        && DELIMITERS.stream().noneMatch(it -> sample.rows().get(0).cells().get(0).indexOf(it) == 0)
+    return CsvSample.names(sample.rows().getFirst(), isField) == 1
+        && DELIMITERS.stream()
+            .noneMatch(it -> sample.rows().getFirst().cells().getFirst().indexOf(it) == 0)
         && sample.rows().stream().allMatch(row -> row.cells().size() == 1);
   }
 
@@ -118,21 +119,22 @@ record CsvLayout(
     CsvLine named = sample.rowOfNames(isField);
     boolean isKnown = CsvSample.names(named, isField) > 0;
     if (!isKnown && DataFrameHeader.isFirstRow(sample)) {
-      return sample.rows().get(0);
+      return sample.rows().getFirst();
     }
     CsvLine header = isKnown ? named : sample.firstFullRow();
     List<CsvLine> above =
         sample.rows().stream().filter(it -> it.number() < header.number()).toList();
     if (!above.isEmpty()) {
-      CsvLine last = above.get(above.size() - 1);
-      boolean isApart = last.number() + 1 < header.number() || last.cells().get(0).startsWith("#");
+      CsvLine last = above.getLast();
+      boolean isApart =
+          last.number() + 1 < header.number() || last.cells().getFirst().startsWith("#");
       boolean areTitles =
           above.stream().allMatch(row -> 2 * row.filled() <= header.filled())
               && (isKnown
                   || isApart
                   || (last.filled() == 1 && last.width() < header.width() && header.filled() > 2));
       if (!areTitles) {
-        long first = above.get(0).number();
+        long first = above.getFirst().number();
         throw new CommandException(
             "the header could be line %s or line %s: give --skip %s or --skip %s"
                 .formatted(first, header.number(), first - 1, header.number() - 1));
@@ -146,7 +148,7 @@ record CsvLayout(
 
   /** Rejects a file that looks like one column only because most of its rows are incomplete. */
   private static void requireNoDelimiter(CsvLine header) {
-    String name = header.cells().get(0);
+    String name = header.cells().getFirst();
     if (DELIMITERS.stream().anyMatch(delimiter -> name.indexOf(delimiter) >= 0)) {
       throw new CommandException(
           "the rows do not have the columns of line %s, %s: correct them, or give --delimiter"

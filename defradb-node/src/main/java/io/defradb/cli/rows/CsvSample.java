@@ -64,7 +64,7 @@ record CsvSample(char delimiter, List<CsvLine> rows) {
   /** Returns the first row that has a cell for every column of the table, or else the first row. */
   CsvLine firstFullRow() {
     int width = tableWidth();
-    return rows.stream().filter(row -> row.filled() >= width).findFirst().orElse(rows.get(0));
+    return rows.stream().filter(row -> row.filled() >= width).findFirst().orElse(rows.getFirst());
   }
 
   /** Returns the number of columns up to the last one with a value. */

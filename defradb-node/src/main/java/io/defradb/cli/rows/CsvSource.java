@@ -295,7 +295,7 @@ public final class CsvSource implements RowSource {
     if (earlier >= 0 && earlier < cells.size()) {
       cells.remove(earlier);
     }
-    cells.add(0, first);
+    cells.addFirst(first);
     cells.replaceAll(cell -> cell == null ? null : CsvSink.guardedUnlessNumber(cell));
     // A space is recognized as a delimiter only between quoted names.
     boolean needsTabs = layout.delimiter() == ' ' && options.delimiter() == null;

@@ -30,13 +30,14 @@ final class DataFrameHeader {
         first.quoted().cardinality() == size
             && data.stream().anyMatch(row -> row.width() > size)
             && data.stream().allMatch(row -> row.cells().size() == size + 1 && row.quoted().get(0))
-            && data.stream().map(row -> row.cells().get(0)).distinct().count() == data.size()
-            && (size > 1 || data.get(0).cells().get(0).equals("1")); // or else it could be a title
+            && data.stream().map(row -> row.cells().getFirst()).distinct().count() == data.size()
+            && (size > 1
+                || data.getFirst().cells().getFirst().equals("1")); // or else it could be a title
     if (!lacksCell) {
       return sample;
     }
     List<String> cells = new ArrayList<>(first.cells());
-    cells.add(0, "");
+    cells.addFirst("");
     var quoted = new BitSet();
     quoted.set(0, cells.size());
     List<CsvLine> rows = new ArrayList<>(sample.rows());
@@ -56,7 +57,7 @@ final class DataFrameHeader {
         && (areNumbered || names.stream().allMatch(DataFrameHeader::isName))
         && rows.size() > 1
         && rows.get(1).number() == first.number() + 1
-        && !rows.get(1).cells().get(0).isBlank()
+        && !rows.get(1).cells().getFirst().isBlank()
         && !hasSecondHeader(rows);
   }
 

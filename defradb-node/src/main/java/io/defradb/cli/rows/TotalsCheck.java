@@ -79,15 +79,15 @@ final class TotalsCheck {
       return false;
     }
     boolean hasOnlyAmounts = filled.stream().skip(1).allMatch(TotalsCheck::isAmount);
-    Matcher label = LABEL.matcher(filled.get(0).strip());
+    Matcher label = LABEL.matcher(filled.getFirst().strip());
     if (label.matches()) {
       return hasOnlyAmounts || label.group("more") == null;
     }
-    return line.cells().get(0).isBlank()
+    return line.cells().getFirst().isBlank()
         && unlabelledRows == 1
         && rows - footnotes > 2
         && hasOnlyAmounts
-        && isAmount(filled.get(0));
+        && isAmount(filled.getFirst());
   }
 
   private static boolean isAmount(String cell) {

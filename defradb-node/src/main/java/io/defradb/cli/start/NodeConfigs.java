@@ -215,7 +215,8 @@ public final class NodeConfigs {
 
   private static NodeConfig.KeyringFolder keyringFolder(Settings settings) {
     var secret = new KeyringSecret(settings);
-    return new NodeConfig.KeyringFolder(settings.keyringFolder(), secret.isGiven(), secret::keyring);
+    return new NodeConfig.KeyringFolder(
+        settings.keyringFolder(), secret.isGiven(), secret::keyring);
   }
 
   private static NodeConfig.Keys keys(Settings settings) {

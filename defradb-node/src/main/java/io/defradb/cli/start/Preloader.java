@@ -25,10 +25,10 @@ final class Preloader {
   }
 
   private static void run() {
-    var unusedJson = JsonBody.parse("{}");
+    var _ = JsonBody.parse("{}");
     byte[] none = {};
     byte[] key = new byte[KEY_BYTES];
-    var unusedKey = PrivateKey.of(KeyType.ED25519, key);
-    var unusedText = AesGcm.seal(key, new byte[AesGcm.NONCE_BYTES], none, none);
+    var _ = PrivateKey.of(KeyType.ED25519, key);
+    var _ = AesGcm.seal(key, new byte[AesGcm.NONCE_BYTES], none, none);
   }
 }

@@ -64,7 +64,7 @@ final class AcmeFiles {
 
   void storeCertificate(KeyPair key, List<X509Certificate> chain)
       throws IOException, GeneralSecurityException {
-    if (chain.isEmpty() || !chain.get(0).getPublicKey().equals(key.getPublic())) {
+    if (chain.isEmpty() || !chain.getFirst().getPublicKey().equals(key.getPublic())) {
       throw new GeneralSecurityException("the authority sent no certificate for the node's key");
     }
     var text = new StringBuilder(pem("PRIVATE KEY", key.getPrivate().getEncoded()));

@@ -91,7 +91,7 @@ public record AcmeSettings(
 
   private Path domainsFile(String extension) {
     return accountFile()
-        .resolveSibling(fileName(domains.get(0), String.join(",", domains)) + extension);
+        .resolveSibling(fileName(domains.getFirst(), String.join(",", domains)) + extension);
   }
 
   private static String fileName(String label, String identity) {

@@ -63,7 +63,7 @@ record CertificateOrder(
     awaitStatus(order, Status.VALID);
     List<X509Certificate> chain = order.getCertificate().getCertificateChain();
     files.storeCertificate(key, chain);
-    return chain.get(0);
+    return chain.getFirst();
   }
 
   /** Finds or creates the account of the stored key, and updates its contact. */

@@ -35,7 +35,8 @@ public final class CertificateRenewal implements AutoCloseable {
   private static final long CHECK_MILLIS = 60_000;
 
   /** The pauses after failures that did not reach an order, such as a network error. */
-  private static final Backoff PAUSES = Backoff.doubling(Duration.ofSeconds(5), Duration.ofHours(1));
+  private static final Backoff PAUSES =
+      Backoff.doubling(Duration.ofSeconds(5), Duration.ofHours(1));
 
   private static final long STOP_MILLIS_MAX = 2_000;
 

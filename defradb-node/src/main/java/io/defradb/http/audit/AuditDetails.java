@@ -74,7 +74,7 @@ final class AuditDetails {
   /** Returns query parameters, top-level fields of the body, its peer and its types, by name. */
   static Map<String, String> of(Map<String, List<String>> query, byte[] body) {
     Map<String, String> details = new TreeMap<>();
-    query.forEach((name, values) -> add(details, name, values.get(0)));
+    query.forEach((name, values) -> add(details, name, values.getFirst()));
 
     try {
       if (body.length > BODY_BYTES_MAX) {

@@ -451,7 +451,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<HttpObject> {
       return;
     }
     ctx.channel().config().setAutoRead(true);
-    ctx.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(unused -> duplex.shutdownOutput());
+    ctx.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> duplex.shutdownOutput());
     linger(ctx, LINGERS_MAX);
   }
 

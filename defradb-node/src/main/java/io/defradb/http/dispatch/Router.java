@@ -65,7 +65,7 @@ public final class Router {
         }
         node = node.parameter;
       } else {
-        node = node.written.computeIfAbsent(segment, unused -> new Node());
+        node = node.written.computeIfAbsent(segment, _ -> new Node());
       }
     }
     var leaf = new Leaf(endpoint, operation, List.copyOf(names));
@@ -136,7 +136,7 @@ public final class Router {
     values.add(segment);
     Leaf leaf = find(node.parameter, method, segments, depth + 1, values, allowed);
     if (leaf == null) {
-      values.remove(values.size() - 1);
+      values.removeLast();
     }
     return leaf;
   }

@@ -23,7 +23,7 @@ final class CertificateLogin {
             .flatMap(part -> Stream.of(part.getTypesAndValues()))
             .filter(attribute -> attribute.getType().equals(BCStyle.CN))
             .toList();
-    if (names.size() != 1 || !(names.get(0).getValue() instanceof ASN1String name)) {
+    if (names.size() != 1 || !(names.getFirst().getValue() instanceof ASN1String name)) {
       throw Login.unfit("the subject of the certificate needs exactly one common name");
     }
     // A connection or a resumed session can last longer than the certificate.

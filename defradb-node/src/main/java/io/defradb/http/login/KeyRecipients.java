@@ -22,7 +22,7 @@ public record KeyRecipients(LocalState local) {
   public Optional<String> warning(String principal) {
     return RECIPIENTS
         .get(local, principal)
-        .map(any ->
+        .map(_ ->
             principal
                 + " has received the node's keys in a backup, and can act as the node until you replace its node-identity-key");
   }

@@ -43,7 +43,7 @@ record LoginHistory(LocalState local) {
   /** Returns whether no change after a time has been forgotten. */
   boolean reaches(Instant time) {
     return CHANGES.count(local) < CHANGES_MAX
-        || !CHANGES.keys(local, null, 1).get(0).getKey().isAfter(time);
+        || !CHANGES.keys(local, null, 1).getFirst().getKey().isAfter(time);
   }
 
   /**
@@ -56,7 +56,7 @@ record LoginHistory(LocalState local) {
         .all(local)
         .forEach((key, before) -> {
           if (key.getKey().isAfter(time)) {
-            values.computeIfAbsent(key.getValue(), any -> new ArrayList<>()).add(before);
+            values.computeIfAbsent(key.getValue(), _ -> new ArrayList<>()).add(before);
           }
         });
     return values;

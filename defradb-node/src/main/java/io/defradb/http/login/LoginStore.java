@@ -162,7 +162,7 @@ public record LoginStore(LocalState local, Map<String, Role> fleetRoles, Instant
     Map<String, Set<String>> holders = byPrincipal(GRANT);
     keys()
         .forEach(key ->
-            holders.computeIfAbsent(key.principal(), any -> new TreeSet<>()).addAll(key.roles()));
+            holders.computeIfAbsent(key.principal(), _ -> new TreeSet<>()).addAll(key.roles()));
     return holders;
   }
 

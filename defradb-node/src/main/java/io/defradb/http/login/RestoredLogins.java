@@ -49,7 +49,7 @@ public final class RestoredLogins {
         limit(
             record.substring(0, 1),
             record.substring(1),
-            values.get(0).length == 0 ? null : values.get(0)));
+            values.getFirst().length == 0 ? null : values.getFirst()));
     endRelations(
         (relation, actor) -> node.relationsOf(actor).getOrDefault(relation, time).isAfter(time));
     return isKnown;

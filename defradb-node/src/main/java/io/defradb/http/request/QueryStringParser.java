@@ -55,7 +55,7 @@ final class QueryStringParser {
     int equals = pair.indexOf('=');
     String name = decode(equals < 0 ? pair : pair.substring(0, equals));
     String value = decode(equals < 0 ? "" : pair.substring(equals + 1));
-    values.computeIfAbsent(name, unused -> new ArrayList<>()).add(value);
+    values.computeIfAbsent(name, _ -> new ArrayList<>()).add(value);
   }
 
   private static String decode(String text) {

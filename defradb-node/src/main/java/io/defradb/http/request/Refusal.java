@@ -60,7 +60,7 @@ public record Refusal(int status, String reason, String text) {
     if (hosts.isEmpty() && !isOld) {
       return Optional.of(NO_HOST);
     }
-    if (!hosts.isEmpty() && !isHost(hosts.get(0))) {
+    if (!hosts.isEmpty() && !isHost(hosts.getFirst())) {
       return Optional.of(WRONG_HOST);
     }
     String expected = headers.get(HttpHeaderNames.EXPECT, "");
@@ -81,7 +81,7 @@ public record Refusal(int status, String reason, String text) {
 
   private static boolean isChunked(List<String> encodings) {
     return encodings.size() == 1
-        && HttpHeaderValues.CHUNKED.contentEqualsIgnoreCase(encodings.get(0));
+        && HttpHeaderValues.CHUNKED.contentEqualsIgnoreCase(encodings.getFirst());
   }
 
   private static boolean isTarget(String path) {

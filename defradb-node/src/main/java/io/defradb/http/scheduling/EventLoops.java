@@ -43,7 +43,7 @@ public final class EventLoops extends NioEventLoopGroup {
     for (EventExecutor executor : this) {
       loops.add(new Loop((EventLoop) executor, new AtomicInteger(), new AtomicBoolean()));
     }
-    acceptor = loops.remove(0).executor();
+    acceptor = loops.removeFirst().executor();
   }
 
   /** Returns the loop for the listening socket and for timers. */
@@ -74,7 +74,7 @@ public final class EventLoops extends NioEventLoopGroup {
           emptiest.executor().scheduleWithFixedDelay(() -> {}, 1, 1, TimeUnit.DAYS);
         }
         ChannelFuture registered = emptiest.executor().register(connection);
-        connection.closeFuture().addListener(unused -> load.addAndGet(-CONNECTION));
+        connection.closeFuture().addListener(_ -> load.addAndGet(-CONNECTION));
         return registered;
       }
     }

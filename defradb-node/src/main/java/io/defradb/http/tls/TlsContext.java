@@ -91,7 +91,7 @@ public final class TlsContext {
   /** Returns the certificate that new connections get. */
   public synchronized X509Certificate certificate() {
     try {
-      return chain(served).get(0);
+      return chain(served).getFirst();
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("the served certificate was parsed before", e);
     }
@@ -164,7 +164,7 @@ public final class TlsContext {
     try {
       PrivateKey key = key(files);
       List<X509Certificate> chain = chain(files);
-      if (!TlsKey.isPair(key, chain.get(0).getPublicKey())) {
+      if (!TlsKey.isPair(key, chain.getFirst().getPublicKey())) {
         throw new GeneralSecurityException("the key is not that of the first certificate");
       }
       var builder = SslContextBuilder.forServer(key, chain);
@@ -189,7 +189,7 @@ public final class TlsContext {
   private static List<String> names(TlsFiles files) {
     var names = new ArrayList<String>();
     try {
-      Collection<List<?>> all = chain(files).get(0).getSubjectAlternativeNames();
+      Collection<List<?>> all = chain(files).getFirst().getSubjectAlternativeNames();
       if (all != null) {
         for (List<?> name : all) {
           if (name.get(0) instanceof Integer kind && kind == DNS_NAME) {

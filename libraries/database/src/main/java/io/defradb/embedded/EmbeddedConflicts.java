@@ -106,7 +106,7 @@ final class EmbeddedConflicts implements ChangeReader {
                           && !version.isSecret(it.field()))
                   .forEach(it ->
                       byMerge
-                          .computeIfAbsent(entry.txnId(), any -> new ArrayList<>())
+                          .computeIfAbsent(entry.txnId(), _ -> new ArrayList<>())
                           .add(toJson(version, pair, it))));
     }
     return byMerge.values().stream()

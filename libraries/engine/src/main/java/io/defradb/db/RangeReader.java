@@ -58,7 +58,7 @@ public interface RangeReader {
    *     the DocID counts as the last field
    */
   default @Nullable Groups inOrder(List<Boolean> descending) {
-    DocumentCursor documents = descending.get(0) ? null : byDocId();
+    DocumentCursor documents = descending.getFirst() ? null : byDocId();
     return documents == null ? null : Groups.of(documents, true);
   }
 

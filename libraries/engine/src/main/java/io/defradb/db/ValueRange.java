@@ -90,8 +90,8 @@ public record ValueRange(
   public boolean isOneLink() {
     return fields.size() == 1
         && equal.size() == 1
-        && !equal.get(0).isNull()
-        && isLink(collection.fields().get(fields.get(0)));
+        && !equal.getFirst().isNull()
+        && isLink(collection.fields().get(fields.getFirst()));
   }
 
   /**

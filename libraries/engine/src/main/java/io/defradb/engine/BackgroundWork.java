@@ -69,7 +69,7 @@ final class BackgroundWork implements Retention.Worker, AutoCloseable {
         ROUND,
         () -> {
           long rounds = maintenance.timer.isResting() ? StoreMaintenance.REST.dividedBy(ROUND) : 1;
-          LongStream.range(0, rounds).forEach(any -> retention.round());
+          LongStream.range(0, rounds).forEach(_ -> retention.round());
         });
   }
 

@@ -272,7 +272,7 @@ final class StoreCopy {
     var rest = new KeyRange(LogKeys.seq(record.firstSeq()), null);
     try (Cursor frames = snapshot.cursor(LogKeys.ENTRIES, rest, false)) {
       return frames.next()
-          && Frame.decode(LogKeys.seq(frames.key()), frames.value()).records().get(0).firstSeq()
+          && Frame.decode(LogKeys.seq(frames.key()), frames.value()).records().getFirst().firstSeq()
               <= record.seq();
     }
   }
@@ -290,7 +290,7 @@ final class StoreCopy {
   private void check(ColumnFamily column, byte[] key, byte[] value) {
     if (column.equals(LogKeys.ENTRIES)) {
       for (LogRecord record : StoredBlocks.decode(LogKeys.seq(key), value).records()) {
-        if (record.entries().get(0).kind() == LogEntry.Kind.SCHEMA) {
+        if (record.entries().getFirst().kind() == LogEntry.Kind.SCHEMA) {
           lastSchemaSeq = Math.max(lastSchemaSeq, record.seq());
         }
       }

@@ -194,7 +194,7 @@ public final class RightsStore {
       store.forEach(
           prefix,
           (key, value) -> {
-            String object = AccessKeys.texts(key, prefix.length).get(0);
+            String object = AccessKeys.texts(key, prefix.length).getFirst();
             if (!object.equals(last.getAndSet(object))) {
               visitor.accept(new DocId(object));
             }

@@ -158,7 +158,7 @@ public final class HttpEmbedder implements Embedder {
         client().sendAsync(request, head -> new BoundedBody(limits.answerBytesMax()));
     try {
       var done = new CountDownLatch(1);
-      var unused = response.whenComplete((result, failure) -> done.countDown());
+      var _ = response.whenComplete((result, failure) -> done.countDown());
       if (!await(done, limits.answerMax(), waiting)) {
         throw fault("couldn't send request: the embedding provider did not respond in time", null);
       }

@@ -218,7 +218,7 @@ public record CollectionVersion(
 
   /** Returns the lens from the source to this version; null for none. */
   public @Nullable String transformJson() {
-    return sources.isEmpty() ? null : sources.get(0).transformJson();
+    return sources.isEmpty() ? null : sources.getFirst().transformJson();
   }
 
   /** Returns the query of a view; empty for a collection. */
@@ -325,7 +325,7 @@ public record CollectionVersion(
 
   /** Returns the ID of the version that was patched to get this one. */
   public Optional<String> previousVersionId() {
-    return !sources.isEmpty() && sources.get(0) instanceof Source.Collection source
+    return !sources.isEmpty() && sources.getFirst() instanceof Source.Collection source
         ? Optional.of(source.sourceCollectionId())
         : Optional.empty();
   }

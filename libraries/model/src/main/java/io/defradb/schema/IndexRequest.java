@@ -108,7 +108,7 @@ public record IndexRequest(
 
   private static String generatedName(
       CollectionVersion collection, List<IndexDescription.IndexedField> stored) {
-    return collection.name() + "_" + stored.get(0).name() + "_ASC";
+    return collection.name() + "_" + stored.getFirst().name() + "_ASC";
   }
 
   private static boolean isTaken(CollectionVersion collection, String name) {

@@ -110,10 +110,10 @@ final class SchemaSets {
     var path = new ArrayList<Step>();
     enter(path, first);
     while (!path.isEmpty()) {
-      Step step = path.get(path.size() - 1);
+      Step step = path.getLast();
       List<String> list = targets.getOrDefault(step.name, List.of());
       if (step.next == list.size()) {
-        path.remove(path.size() - 1);
+        path.removeLast();
         continue;
       }
       String target = list.get(step.next++);

@@ -52,7 +52,7 @@ public final class VersionVerifier {
       if (choices.left > 0) {
         return false;
       }
-      String text = isAlone ? SchemaText.of(schemas.get(0)) : SchemaText.ofSet(schemas);
+      String text = isAlone ? SchemaText.of(schemas.getFirst()) : SchemaText.ofSet(schemas);
       hashedChars += text.length();
       if (SchemaIds.id(text).equals(hash)) {
         return true;

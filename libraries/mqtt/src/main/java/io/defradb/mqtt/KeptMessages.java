@@ -126,10 +126,10 @@ final class KeptMessages {
     Map<List<String>, Deque<Long>> byCause = new LinkedHashMap<>();
     for (List<Rejection> page = list(0, PAGE);
         !page.isEmpty();
-        page = list(page.get(page.size() - 1).number(), PAGE)) {
+        page = list(page.getLast().number(), PAGE)) {
       for (Rejection kept : page) {
         byCause
-            .computeIfAbsent(List.of(kept.collection(), kept.reason()), any -> new ArrayDeque<>())
+            .computeIfAbsent(List.of(kept.collection(), kept.reason()), _ -> new ArrayDeque<>())
             .add(kept.number());
       }
     }

@@ -114,7 +114,7 @@ final class MessageWriter {
       if (unfit.code() != ErrorCode.DOCUMENT_EVICTED
           || !database.evictedWrites().bringBack(unfit, EvictedWrites.WAIT_MAX)) {
         misfits
-            .computeIfAbsent(writes.get(done), any -> new LinkedHashMap<>())
+            .computeIfAbsent(writes.get(done), _ -> new LinkedHashMap<>())
             .put(unfit.reading, unfit.getMessage());
       }
       return List.of();
@@ -220,7 +220,7 @@ final class MessageWriter {
             list(kind, after, KEPT_AT_ONCE).stream().filter(it -> it.number() <= end).toList();
         visitor.accept(page);
         count += page.size();
-        after = page.isEmpty() ? end : page.get(page.size() - 1).number();
+        after = page.isEmpty() ? end : page.getLast().number();
       } finally {
         lock.unlock();
       }

@@ -21,7 +21,6 @@ import java.net.Socket;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -39,7 +38,8 @@ import org.slf4j.Logger;
  */
 public final class MqttSubscriber implements MqttIntake {
   private static final Logger LOG = Loggers.get("mqtt");
-  private static final Backoff BACKOFF = Backoff.doubling(Duration.ofMillis(250), Duration.ofSeconds(4));
+  private static final Backoff BACKOFF =
+      Backoff.doubling(Duration.ofMillis(250), Duration.ofSeconds(4));
 
   /** The step of the backoff while there is no source: one second. */
   private static final int IDLE_STEP = 2;

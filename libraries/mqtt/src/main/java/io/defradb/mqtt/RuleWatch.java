@@ -74,12 +74,12 @@ final class RuleWatch {
     Map<TopicRule, List<Instant>> times = new HashMap<>();
     for (Reading reading : readings) {
       if (reading instanceof Reading.Values found) {
-        times.computeIfAbsent(found.rule(), any -> new ArrayList<>()).addAll(found.times());
+        times.computeIfAbsent(found.rule(), _ -> new ArrayList<>()).addAll(found.times());
       }
       // A payload such as "unavailable" says nothing about the paths.
       if (reading instanceof Reading.Values || !reading.missing().isEmpty()) {
         missing
-            .computeIfAbsent(reading.rule(), any -> new HashSet<>(reading.missing()))
+            .computeIfAbsent(reading.rule(), _ -> new HashSet<>(reading.missing()))
             .retainAll(reading.missing());
       }
     }
@@ -88,7 +88,7 @@ final class RuleWatch {
   }
 
   private void note(Message message, TopicRule rule, Set<String> missing, List<Instant> times) {
-    Topic stream = streams.computeIfAbsent(new Source(rule, message.topic()), any -> new Topic());
+    Topic stream = streams.computeIfAbsent(new Source(rule, message.topic()), _ -> new Topic());
     if (!message.time().isAfter(stream.last)
         && message.time().isAfter(stream.last.minusSeconds(1))) {
       return;
@@ -99,7 +99,7 @@ final class RuleWatch {
     stream.last = message.time();
     for (String field : rule.fields().keySet()) {
       if (!missing.contains(field)) {
-        Presence presence = stream.fields.computeIfAbsent(field, any -> new Presence());
+        Presence presence = stream.fields.computeIfAbsent(field, _ -> new Presence());
         presence.longestGap = Math.max(presence.longestGap, presence.absent);
         presence.absent = 0;
         presence.seen++;

@@ -69,7 +69,7 @@ public record CarriedTypes(ExportedTypes types, List<String> omitted) {
     }
     try {
       transaction.nodeAccess().require(importer, Permission.SCHEMA_CHANGE);
-      Set<String> needed = policyIds(SchemaOffer.select(offer.versions(), missing, any -> true));
+      Set<String> needed = policyIds(SchemaOffer.select(offer.versions(), missing, _ -> true));
       for (JsonNode policy : description.path("Policies")) {
         String id = policy.path("ID").asText();
         if (needed.contains(id) && transaction.access().policyTexts(Set.of(id)).isEmpty()) {

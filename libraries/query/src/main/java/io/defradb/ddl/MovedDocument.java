@@ -156,7 +156,7 @@ record MovedDocument(Transaction snapshot, CollectionVersion old, StoredDocument
   /** Returns the first block of a counter that only this node has written. */
   private Cid root(List<Cid> heads) {
     for (List<Cid> level = heads; ; ) {
-      Cid cid = level.get(0);
+      Cid cid = level.getFirst();
       if (level.size() > 1
           || snapshot.commits().entry(cid).orElseThrow().origin() instanceof Origin.Remote) {
         throw immovable(

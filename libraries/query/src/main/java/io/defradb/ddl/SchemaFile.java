@@ -85,7 +85,7 @@ public final class SchemaFile {
           ErrorCode.INVALID_SCHEMA,
           "the file extends a type that it does not declare: give all files of the schema, or use `schema add`",
           "Name",
-          types.extensions().get(0).name());
+          types.extensions().getFirst().name());
     }
     return declared(type -> type);
   }

@@ -52,7 +52,7 @@ public record SchemaImport(Database database) {
 
     /** Creates a request that moves the documents of all replaced collections, or of none. */
     public Request(List<String> collections, boolean movesDocuments, Principal principal) {
-      this(collections, any -> movesDocuments, principal);
+      this(collections, _ -> movesDocuments, principal);
     }
   }
 
@@ -132,7 +132,7 @@ public record SchemaImport(Database database) {
    * @throws DefraException COLLECTION_NOT_FOUND, INVALID_SCHEMA, UNIQUE_VIOLATION
    */
   public Result apply(Transaction transaction, SchemaOffer offer, Request request) {
-    return apply(transaction, offer, request, any -> false);
+    return apply(transaction, offer, request, _ -> false);
   }
 
   /** {@code defers} returns true for an inactive version that the caller stores later. */
@@ -141,7 +141,7 @@ public record SchemaImport(Database database) {
       SchemaOffer offer,
       Request request,
       Predicate<CollectionVersion> defers) {
-    SchemaOffer selected = SchemaOffer.select(offer.versions(), request.collections(), any -> true);
+    SchemaOffer selected = SchemaOffer.select(offer.versions(), request.collections(), _ -> true);
     Set<String> omitted = new TreeSet<>(offer.omitted());
     omitted.addAll(selected.omitted());
     List<CollectionVersion> versions =

@@ -52,7 +52,7 @@ public record SchemaOffer(List<CollectionVersion> versions, List<String> omitted
     for (JsonNode definition : definitions) {
       versions.add(DefinitionJson.read(definition));
       for (JsonNode id : definition.path(REPEATS)) {
-        versions.add(versions.get(versions.size() - 1).repeatedAs(id.asText()));
+        versions.add(versions.getLast().repeatedAs(id.asText()));
       }
     }
     return new SchemaOffer(versions, omitted);

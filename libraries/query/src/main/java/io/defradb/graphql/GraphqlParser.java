@@ -63,7 +63,7 @@ public final class GraphqlParser {
   }
 
   private static <V> GenerationalCache<TextKey, V> recent(GraphqlLimits limits) {
-    return new GenerationalCache<>(limits.cacheCharsMax(), (key, unused) -> key.query().length());
+    return new GenerationalCache<>(limits.cacheCharsMax(), (key, _) -> key.query().length());
   }
 
   /** Loads the classes that a first request needs. Call it from an idle thread. */

@@ -33,7 +33,7 @@ final class OperationChoice {
     if (operations.size() > 1) {
       throw refused("Must provide operation name if query contains multiple operations.");
     }
-    return operations.get(0);
+    return operations.getFirst();
   }
 
   private static DefraException refused(String text) {

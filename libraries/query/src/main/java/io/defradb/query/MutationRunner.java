@@ -165,7 +165,7 @@ public final class MutationRunner {
       transaction.noteAbsent(change.collection(), required(change.collection(), upsert.filter()));
       return created.build();
     }
-    writer.update(change.collection(), matching.get(0), upsert.update());
+    writer.update(change.collection(), matching.getFirst(), upsert.update());
     return matching;
   }
 

@@ -90,7 +90,7 @@ public final class RequestRunner {
    * @return {@code null} if the plan does more than to read these rows, such as to filter them
    */
   public @Nullable RootPlan plan(Request lookup, DocId docId, Catalog catalog) {
-    return ((RootPlan.Rows) plans.plan(lookup, catalog).get(0)).ofDocument(docId);
+    return ((RootPlan.Rows) plans.plan(lookup, catalog).getFirst()).ofDocument(docId);
   }
 
   /**
@@ -100,7 +100,7 @@ public final class RequestRunner {
    */
   public DocIdList docIds(Mutation mutation, Transaction transaction, Principal principal) {
     var request = new Request(Request.Operation.MUTATION, List.of(mutation), null);
-    var change = (RootPlan.Change) planner.plan(request, transaction.catalog()).get(0);
+    var change = (RootPlan.Change) planner.plan(request, transaction.catalog()).getFirst();
     return run(transaction, principal).docIds(change.matching());
   }
 
@@ -123,8 +123,8 @@ public final class RequestRunner {
   private void print(
       List<RootPlan> roots, Transaction transaction, Principal principal, JsonWriter out) {
     if (roots.size() == 1) {
-      out.beginObject().name(roots.get(0).name());
-      write(roots.get(0), transaction, principal, null, out);
+      out.beginObject().name(roots.getFirst().name());
+      write(roots.getFirst(), transaction, principal, null, out);
       out.endObject();
       return;
     }

@@ -17,8 +17,7 @@ public record LogBatch(List<LogEntry> entries, long lastSeq) {
   public static LogBatch read(Transaction transaction, long afterSeq) {
     try (LogReader.Entries later = transaction.log().after(afterSeq)) {
       List<LogEntry> entries = later.stream().limit(ENTRIES_MAX).toList();
-      return new LogBatch(
-          entries, entries.isEmpty() ? afterSeq : entries.get(entries.size() - 1).seq());
+      return new LogBatch(entries, entries.isEmpty() ? afterSeq : entries.getLast().seq());
     }
   }
 

@@ -11,7 +11,7 @@ public final class PeerCodec {
 
   /** The ID as text and a zero byte. It is the group of a table. */
   public static final Codec<PeerId> GROUP =
-      Codec.NAMES.map(it -> PeerId.parse(it.get(0)), it -> List.of(it.toString()));
+      Codec.NAMES.map(it -> PeerId.parse(it.getFirst()), it -> List.of(it.toString()));
 
   private PeerCodec() {}
 }

@@ -55,7 +55,7 @@ public record PeerStatus(
   /** Returns this status with a further problem that comes first. */
   public PeerStatus withProblem(Problem first) {
     List<Problem> all = new ArrayList<>(problems);
-    all.add(0, first);
+    all.addFirst(first);
     return new PeerStatus(
         peerId,
         isConnected,

@@ -119,7 +119,7 @@ public final class Task implements AutoCloseable {
 
   private void run() {
     if (!isClosed()) {
-      var unused =
+      var _ =
           CompletableFuture.completedFuture(job)
               .thenCompose(Job::run)
               .exceptionally(Outcome::failed)

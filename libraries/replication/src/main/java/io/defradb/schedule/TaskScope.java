@@ -47,7 +47,7 @@ public final class TaskScope implements Executor, AutoCloseable {
 
   /** Runs a step with the result of an operation. A failure of the operation ends the scope. */
   public <T> void after(CompletionStage<T> operation, Consumer<T> step) {
-    var unused =
+    var _ =
         operation.whenComplete((result, failure) ->
             execute(failure == null ? () -> step.accept(result) : () -> fail(failure)));
   }

@@ -52,7 +52,7 @@ final class ResourceViews {
 
   private ResourceView find(
       ResourceId resource, Predicate<ResourceView> suffices, Runnable waiting) {
-    Slot slot = slots.computeIfAbsent(resource, any -> new Slot());
+    Slot slot = slots.computeIfAbsent(resource, _ -> new Slot());
     ResourceView view = slot.view;
     if (view != null && isValid(view) && suffices.test(view)) {
       return view;

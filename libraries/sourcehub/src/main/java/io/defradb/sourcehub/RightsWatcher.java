@@ -90,7 +90,7 @@ final class RightsWatcher implements Runnable {
       for (CollectionVersion collection : transaction.catalog().active()) {
         CollectionVersion.Policy link = collection.policy();
         if (link != null && !collection.isView()) {
-          resources.computeIfAbsent(ResourceId.of(link), any -> new ArrayList<>()).add(collection);
+          resources.computeIfAbsent(ResourceId.of(link), _ -> new ArrayList<>()).add(collection);
         }
       }
     }
@@ -99,7 +99,7 @@ final class RightsWatcher implements Runnable {
 
   private void watch(ResourceId resource, List<CollectionVersion> collections) {
     ResourceView view = chain.views().newerThan(resource, System.nanoTime(), () -> {});
-    Map<String, ObjectRights> known = recorded.computeIfAbsent(resource, any -> new HashMap<>());
+    Map<String, ObjectRights> known = recorded.computeIfAbsent(resource, _ -> new HashMap<>());
     known.keySet().retainAll(view.objects().keySet());
     List<Map.Entry<String, ObjectRights>> changed =
         view.objects().entrySet().stream()

@@ -79,7 +79,7 @@ public final class SourceHubAccess implements ExternalAccess {
     var watcher = new RightsWatcher(chain, database, thread::isShutdown, failures);
     running = new Running(chain, watcher);
     long pause = settings.cacheTime().toMillis() / 2;
-    var unused = thread.scheduleWithFixedDelay(watcher, 0, pause, TimeUnit.MILLISECONDS);
+    var _ = thread.scheduleWithFixedDelay(watcher, 0, pause, TimeUnit.MILLISECONDS);
     LOG.atInfo()
         .addKeyValue("ChainID", settings.chainId())
         .addKeyValue("Account", sender.address())

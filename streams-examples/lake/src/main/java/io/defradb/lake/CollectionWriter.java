@@ -202,7 +202,7 @@ final class CollectionWriter implements AutoCloseable {
   private boolean isRead(SnapshotCoverage snapshot) {
     try {
       losses.checkTopicId();
-      return log.isRead(ends.computeIfAbsent(snapshot, any -> log.ends()), losses::next)
+      return log.isRead(ends.computeIfAbsent(snapshot, _ -> log.ends()), losses::next)
           && log.beginnings().entrySet().stream()
               .allMatch(first -> first.getValue() <= losses.next(first.getKey()));
     } catch (KafkaException e) {

@@ -74,7 +74,7 @@ final class Sweeper {
     if (pending.ended().isEmpty()) {
       return;
     }
-    SnapshotCoverage snapshot = pending.ended().get(0);
+    SnapshotCoverage snapshot = pending.ended().getFirst();
     String reason =
         skipsRecords
             ? "--accept-loss or --dead-letters is set"

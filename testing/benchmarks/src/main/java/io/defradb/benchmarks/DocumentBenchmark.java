@@ -72,8 +72,8 @@ public class DocumentBenchmark {
     database = opened.database();
     var editor = new CollectionEditor();
     try (Transaction transaction = database.begin(false)) {
-      users = editor.add(transaction, SDL).get(0);
-      scanned = editor.add(transaction, SDL.replace("User", "Scanned")).get(0);
+      users = editor.add(transaction, SDL).getFirst();
+      scanned = editor.add(transaction, SDL.replace("User", "Scanned")).getFirst();
       transaction.commit();
     }
     for (int i = 0; i < SCANNED; i += 500) {

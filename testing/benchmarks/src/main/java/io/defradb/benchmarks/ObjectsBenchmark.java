@@ -95,10 +95,10 @@ public final class ObjectsBenchmark {
       }
       long read = System.nanoTime();
       rates
-          .computeIfAbsent("save, " + name, any -> new ArrayList<>())
+          .computeIfAbsent("save, " + name, _ -> new ArrayList<>())
           .add(1e9 * DOCUMENTS / (saved - start));
       rates
-          .computeIfAbsent("get, " + name, any -> new ArrayList<>())
+          .computeIfAbsent("get, " + name, _ -> new ArrayList<>())
           .add(1e9 * READS * DOCUMENTS / (read - saved));
     }
   }

@@ -40,7 +40,7 @@ final class Source {
 
   /** Returns the settings that all hub groups share. */
   SourceSettings settings() {
-    return groups.get(0).get(0).settings();
+    return groups.getFirst().getFirst().settings();
   }
 
   List<String> silentHubs() {
@@ -56,7 +56,7 @@ final class Source {
 
   boolean isView(String name) throws InterruptedException {
     try {
-      return Views.isView(groups.get(0).get(0).hub().client().collection(name));
+      return Views.isView(groups.getFirst().getFirst().hub().client().collection(name));
     } catch (DefraException e) { // The comparison reports a missing collection or right.
       return false;
     }

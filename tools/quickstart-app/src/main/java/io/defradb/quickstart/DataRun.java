@@ -64,7 +64,7 @@ final class DataRun {
    * Waits until the node to which the sink writes has {@code count} documents that are not deleted.
    */
   void awaitEntered(long count) throws InterruptedException {
-    BridgeNode entry = bridge.nodes().get(0);
+    BridgeNode entry = bridge.nodes().getFirst();
     await(documentsIn(entry), count, () -> entry.api().count(), POLL);
   }
 

@@ -61,6 +61,6 @@ final class EventLedger {
   }
 
   ChangeEvent last() {
-    return events.get(events.size() - 1);
+    return events.getLast();
   }
 }

@@ -104,7 +104,7 @@ final class FleetOperator {
 
   private Exit runFleet(String... arguments) throws InterruptedException {
     terminal.line("  $ defradb fleet %s", String.join(" ", arguments));
-    LocalNode hub = settings.hubNodes().get(0);
+    LocalNode hub = settings.hubNodes().getFirst();
     List<String> all = new ArrayList<>(List.of("fleet"));
     all.addAll(List.of(arguments));
     all.addAll(List.of("--url", hub.address(), "--rootdir", hub.name()));
@@ -113,7 +113,7 @@ final class FleetOperator {
 
   private Exit execute(String program, List<String> arguments) throws InterruptedException {
     List<String> command = new ArrayList<>(arguments);
-    command.add(0, settings.home().resolve("bin").resolve(program).toString());
+    command.addFirst(settings.home().resolve("bin").resolve(program).toString());
     Path errors = settings.folder().resolve("fleet-command.log");
     try {
       Process process =

@@ -54,7 +54,7 @@ final class QuickstartPipeline implements AutoCloseable {
 
   /** Returns the node to which the sink writes. */
   NodeApi entry() {
-    return nodes.get(0).api();
+    return nodes.getFirst().api();
   }
 
   /** Returns the node that the source reads. */
@@ -68,7 +68,7 @@ final class QuickstartPipeline implements AutoCloseable {
   }
 
   private BridgeNode lastNode() {
-    return nodes.get(nodes.size() - 1);
+    return nodes.getLast();
   }
 
   FleetOperator fleetOperator() {
@@ -95,7 +95,7 @@ final class QuickstartPipeline implements AutoCloseable {
       boolean isResumed = Files.exists(settings.folder().resolve(node.place().name()));
       if (isResumed) {
         start(node, true);
-      } else if (node.place().equals(settings.hubNodes().get(0))) {
+      } else if (node.place().equals(settings.hubNodes().getFirst())) {
         start(node, true);
         operator.create();
       } else {
@@ -134,8 +134,8 @@ final class QuickstartPipeline implements AutoCloseable {
    * Kills and restarts the node to which the sink writes. It must still have what it acknowledged.
    */
   void restartEntry() throws InterruptedException {
-    nodes.get(0).kill();
-    start(nodes.get(0), settings.hasPeers());
+    nodes.getFirst().kill();
+    start(nodes.getFirst(), settings.hasPeers());
   }
 
   /**

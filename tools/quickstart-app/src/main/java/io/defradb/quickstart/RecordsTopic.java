@@ -52,7 +52,7 @@ final class RecordsTopic implements AutoCloseable {
 
   private void send(String iata, @Nullable String value) {
     var record = new ProducerRecord<>(Names.RECORDS_TOPIC, text(Map.of("iata", iata)), value);
-    var unused =
+    var _ =
         producer.send(
             record,
             (metadata, failure) -> {

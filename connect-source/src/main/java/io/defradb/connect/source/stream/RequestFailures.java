@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Counts the consecutive failed requests of the Kafka source, and decides whether and when to retry. The first failure is logged, later ones increasingly rarely. For one
- * thread.
+ * Counts the consecutive failed requests of the Kafka source, and decides whether and when to
+ * retry. The first failure is logged, later ones increasingly rarely. For one thread.
  */
 public final class RequestFailures {
   private static final Logger LOG = LoggerFactory.getLogger(RequestFailures.class);

@@ -96,7 +96,8 @@ class FeedReaderTest {
     String url = "http://127.0.0.1:" + node.getAddress().getPort();
     var client = new NodeClient(ClientSettings.anonymous(url));
     DefraException refusal = catchThrowableOfType(DefraException.class, client::changesInfo);
-    var backoff = new RequestFailures("a test", new ReadLimits(10, 1 << 20, -1, Duration.ofSeconds(1)));
+    var backoff =
+        new RequestFailures("a test", new ReadLimits(10, 1 << 20, -1, Duration.ofSeconds(1)));
     assertThat(backoff.failed(refusal)).isEqualTo(Duration.ofSeconds(30));
   }
 

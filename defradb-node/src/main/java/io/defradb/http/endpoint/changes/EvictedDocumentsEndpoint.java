@@ -106,6 +106,6 @@ record EvictedDocumentsEndpoint(Database database) implements Endpoint {
   }
 
   private static DocId last(List<DocId> docIds) {
-    return docIds.get(docIds.size() - 1);
+    return docIds.getLast();
   }
 }

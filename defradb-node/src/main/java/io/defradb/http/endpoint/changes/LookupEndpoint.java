@@ -75,7 +75,7 @@ record LookupEndpoint(Feed feed, Database database) implements Endpoint {
     try (Transaction transaction = database.beginSynced()) {
       CollectionVersion collection = transaction.catalog().activeByName(name).orElse(null);
       // The description is read after the transaction has begun, so it includes its evictions.
-      CollectionInfo info = feed.collections(List.of(name), principal).get(0);
+      CollectionInfo info = feed.collections(List.of(name), principal).getFirst();
       var lacking =
           new Found(
               mayHaveLost(transaction, collection, info) ? "unknown" : "absent", List.of(), 0);

@@ -76,7 +76,7 @@ record ApiDescriptionEndpoint(List<Operation> described) implements Endpoint {
     for (Operation operation : described) {
       if (operation.isApi()) {
         paths
-            .computeIfAbsent(operation.path(), unused -> new TreeMap<>())
+            .computeIfAbsent(operation.path(), _ -> new TreeMap<>())
             .put(operation.method().name().toLowerCase(Locale.ROOT), operation);
       }
     }

@@ -89,7 +89,7 @@ final class PolicyBody {
           "a keeper needs its peer ID, unless exactly one replicator has its address: "
               + peer.addresses());
     }
-    return ids.get(0);
+    return ids.getFirst();
   }
 
   private static DefraException invalid(String message) {

@@ -34,7 +34,7 @@ final class VerificationStream implements StreamSource, Observer {
   /** Begins the check. */
   static VerificationStream begin(StoreControl store, long bytesPerSecond) {
     var stream = new VerificationStream();
-    var unused =
+    var _ =
         store.verify(stream, bytesPerSecond).whenComplete((done, failure) -> stream.end(failure));
     return stream;
   }

@@ -115,7 +115,7 @@ public record StoredNotice(
       return new StoredNotice(state, named, unnamed, isAcknowledged, acknowledgedSeq, null);
     }
     var note = new Note(in.text(), time(in), time(in), in.text(), in.bool());
-    named.replaceAll((docId, none) -> cure(in));
+    named.replaceAll((docId, _) -> cure(in));
     return new StoredNotice(state, named, unnamed, false, 0, note);
   }
 

@@ -49,7 +49,7 @@ public final class CommitList {
   }
 
   Commit last() {
-    return commits.get(commits.size() - 1);
+    return commits.getLast();
   }
 
   public void removeFrom(int size) {

@@ -47,7 +47,7 @@ public record HeadSet(List<Head> heads) {
   /** Returns the heads in the order in which blocks list them: by CID text. */
   public List<Cid> cids() {
     if (heads.size() <= 1) {
-      return heads.isEmpty() ? List.of() : List.of(heads.get(0).cid());
+      return heads.isEmpty() ? List.of() : List.of(heads.getFirst().cid());
     }
     return heads.stream().sorted(BY_CID).map(Head::cid).toList();
   }

@@ -110,7 +110,7 @@ public final class BackupWarnings {
           ErrorCode.INVALID_ARGUMENT,
           kind.format.replace("%s", name) + ". " + kind.remedy + ", or accept this with --partial");
     }
-    names.computeIfAbsent(kind, any -> new TreeSet<>()).add(name);
+    names.computeIfAbsent(kind, _ -> new TreeSet<>()).add(name);
   }
 
   /** Notes a document that cannot be imported, because it was erased or evicted. Returns if so. */

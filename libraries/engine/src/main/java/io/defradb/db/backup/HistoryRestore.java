@@ -369,7 +369,7 @@ public final class HistoryRestore {
     if (tips.isEmpty()) {
       return tips;
     }
-    MergeOutcome outcome = merger.merge(collection, tips.get(0), fetched, COMMITS_MAX, rights);
+    MergeOutcome outcome = merger.merge(collection, tips.getFirst(), fetched, COMMITS_MAX, rights);
     return Stream.concat(left(collection, outcome).stream(), tips.stream().skip(1)).toList();
   }
 

@@ -275,7 +275,10 @@ public final class TransactionCatalog implements Catalog, VersionNumbers {
       removed.put(Objects.requireNonNull(before.shortIds().get(collectionId)), collectionId);
       List<CollectionVersion> versions = before.versionsOf(collectionId);
       CollectionVersion shown =
-          versions.stream().filter(CollectionVersion::isActive).findFirst().orElse(versions.get(0));
+          versions.stream()
+              .filter(CollectionVersion::isActive)
+              .findFirst()
+              .orElse(versions.getFirst());
       onRemoved.accept(shown.versionId());
     }
   }

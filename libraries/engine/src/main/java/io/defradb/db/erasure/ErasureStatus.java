@@ -72,7 +72,7 @@ public record ErasureStatus(
 
   /** Returns whether a peer other than this node is among the nodes, or has one of the topics. */
   boolean namesOther(String peerId) {
-    return !nodes.get(0).peerId.equals(peerId)
+    return !nodes.getFirst().peerId.equals(peerId)
         && (nodes.stream().anyMatch(node -> node.peerId.equals(peerId))
             || topics.stream().anyMatch(topic -> topic.peerId.equals(peerId)));
   }

@@ -116,7 +116,7 @@ public final class Erasures {
             ErrorCode.DOCUMENT_NOT_FOUND,
             "this node has no trace of a document. Use force to erase it from the other nodes",
             "DocID",
-            unknown.get(0));
+            unknown.getFirst());
       }
     }
     String id = order.id();
@@ -241,7 +241,7 @@ public final class Erasures {
     }
     for (List<ErasureStatus> page = list("", PAGE);
         !page.isEmpty();
-        page = list(page.get(page.size() - 1).order().id(), PAGE)) {
+        page = list(page.getLast().order().id(), PAGE)) {
       if (page.stream().anyMatch(status -> status.namesOther(peerId))) {
         return true;
       }

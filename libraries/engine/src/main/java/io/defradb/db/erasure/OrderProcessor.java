@@ -289,7 +289,7 @@ public final class OrderProcessor {
             .catalog()
             .activeById(collectionId)
             .or(() -> transaction.catalog().byVersionId(collectionId))
-            .filter(any -> !transaction.catalog().isRemoved(collectionId))
+            .filter(_ -> !transaction.catalog().isRemoved(collectionId))
             .orElse(null);
     if (collection == null) {
       return 0;

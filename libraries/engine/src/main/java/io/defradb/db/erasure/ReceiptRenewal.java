@@ -53,7 +53,7 @@ final class ReceiptRenewal {
       } else {
         for (List<AcceptedOrder> page = records.ordersAfter("", PAGE);
             !page.isEmpty();
-            page = records.ordersAfter(page.get(page.size() - 1).order().id(), PAGE)) {
+            page = records.ordersAfter(page.getLast().order().id(), PAGE)) {
           page.forEach(stored -> examine(transaction, stored.order(), renewed));
         }
       }

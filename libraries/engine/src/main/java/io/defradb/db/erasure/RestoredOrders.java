@@ -21,7 +21,7 @@ public final class RestoredOrders {
     int copied = 0;
     for (List<AcceptedOrder> page = records.ordersAfter("", PAGE);
         !page.isEmpty();
-        page = records.ordersAfter(page.get(page.size() - 1).order().id(), PAGE)) {
+        page = records.ordersAfter(page.getLast().order().id(), PAGE)) {
       for (AcceptedOrder accepted : page) {
         if (restored.remove(removal -> store(records, accepted, removal.transaction()))) {
           erase(accepted, restored);

@@ -108,7 +108,7 @@ public record CollectionInfo(
     boolean isProtected = active != null && active.policy() != null;
     long truncations = active == null ? 0 : new Forgotten(transaction, active).truncationSteps();
     String removals = droppedAt(catalog, versions) + "." + (truncations + migrations);
-    if (active != null && !active.collectionId().equals(stored.get(0))) {
+    if (active != null && !active.collectionId().equals(stored.getFirst())) {
       removals += "." + catalog.shortId(active.collectionId()); // it has taken over the name
     }
     return new CollectionInfo(

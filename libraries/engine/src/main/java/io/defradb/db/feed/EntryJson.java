@@ -87,7 +87,7 @@ final class EntryJson {
     } else if (entry.cid() != null) {
       json.name(CID).string(entry.cid().toString());
     } else if (images.areReplaced() && !entry.heads().isEmpty()) {
-      json.name(CID).string(entry.heads().get(0).toString());
+      json.name(CID).string(entry.heads().getFirst().toString());
     }
     if (entry.docId() != null) {
       json.name(DOC_ID).string(entry.docId().text());

@@ -216,7 +216,7 @@ public final class Feed {
         () -> {
           CompletionStage<Void> sync = database.whenSynced();
           if (!sync.equals(awaited.getAndSet(sync)) || sync.toCompletableFuture().isDone()) {
-            var unused = sync.whenComplete((done, failure) -> wake.run());
+            var _ = sync.whenComplete((done, failure) -> wake.run());
           }
         };
     EventBus.Subscription subscription = onAdvance(request);

@@ -43,7 +43,7 @@ public record MarkHistory(List<Mark> marks) {
 
   /** Returns the inner mark whose removal leaves the smallest gap in relation to its age. */
   private static int leastUseful(List<Mark> all) {
-    long newest = all.get(all.size() - 1).seq();
+    long newest = all.getLast().seq();
     int least = 1;
     double smallest = Double.MAX_VALUE;
     for (int i = 1; i < all.size() - 1; i++) {

@@ -261,7 +261,7 @@ public final class SnapshotReader implements AutoCloseable {
     json.name("collectionID").string(collection.collectionId());
     json.name("schemaVersionID").string(collection.versionId());
     json.name("docID").string(document.docId().text());
-    json.name("cid").string(tip.heads().get(0).toString()).name("height").number(tip.height());
+    json.name("cid").string(tip.heads().getFirst().toString()).name("height").number(tip.height());
     json.name("heads").beginArray();
     tip.heads().forEach(head -> json.string(head.toString()));
     json.endArray().name("seq").number(tip.seq());

@@ -121,7 +121,7 @@ final class ReadAheadCursor implements Cursor {
                   .putInt((int) end)
                   .array();
       var keys = new KeyRange(from, nextStart == null ? range.to() : nextStart);
-      var chunk = new ParallelTask<>(1, any -> read(keys));
+      var chunk = new ParallelTask<>(1, _ -> read(keys));
       chunks.add(chunk);
       idleCores.offer(chunk);
     }
@@ -152,7 +152,7 @@ final class ReadAheadCursor implements Cursor {
         chunk.run(); // does nothing if another thread has begun it
       }
     }
-    Chunk chunk = chunks.remove().finish().get(0);
+    Chunk chunk = chunks.remove().finish().getFirst();
     entries = chunk.entries.iterator();
     rest = chunk.rest;
     planChunks();

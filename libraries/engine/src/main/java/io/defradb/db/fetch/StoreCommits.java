@@ -178,7 +178,7 @@ public final class StoreCommits implements CommitReader {
 
   private static List<Cid> cids(List<Head> heads) {
     if (heads.size() == 1) {
-      return List.of(heads.get(0).cid());
+      return List.of(heads.getFirst().cid());
     }
     return heads.stream().map(Head::cid).sorted().toList();
   }

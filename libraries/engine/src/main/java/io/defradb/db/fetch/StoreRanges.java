@@ -82,12 +82,15 @@ final class StoreRanges implements CollectionRanges {
     if (range.isWholeKey()) {
       return new Points(reader.docIdsOf(collection, range.equalByName()));
     }
-    if (range.isOneLink() && indexedLinks.computeIfAbsent(range.fields().get(0), this::isIndexed)) {
+    if (range.isOneLink()
+        && indexedLinks.computeIfAbsent(range.fields().getFirst(), this::isIndexed)) {
       byte[] prefix =
           indexes
               .hidden()
               .linkPrefix(
-                  shortId, collection.fieldNumber(range.fields().get(0)), range.equal().get(0));
+                  shortId,
+                  collection.fieldNumber(range.fields().getFirst()),
+                  range.equal().getFirst());
       return new DocIdRangeReader(
           overlay,
           ColumnFamilies.INDEX,
@@ -126,7 +129,7 @@ final class StoreRanges implements CollectionRanges {
     if (!isPartOfScan && (size > FEW || collectionSize >= 0) && size > collectionSize() / cost) {
       return null;
     }
-    DocumentCursor sorted = ranges.size() == 1 ? ranges.get(0).byDocId() : null;
+    DocumentCursor sorted = ranges.size() == 1 ? ranges.getFirst().byDocId() : null;
     return sorted != null
         ? sorted
         : new UnionCursor(

@@ -280,7 +280,7 @@ public final class DocumentIndexes {
         };
     if (index.fields().size() == 1) {
       Set<List<Bytes>> entries = new HashSet<>();
-      indexed.apply(index.fields().get(0).name()).forEach(value -> entries.add(List.of(value)));
+      indexed.apply(index.fields().getFirst().name()).forEach(value -> entries.add(List.of(value)));
       requireFew(entries);
       return entries;
     }

@@ -83,7 +83,7 @@ public final class KeyIndex {
       overlay.noteWrite(ColumnFamilies.INDEX, keys.marker(collection, ID, component(base)));
     }
     if (!others.isEmpty()) {
-      onViolation.accept(violation(version, docId, others.get(0)));
+      onViolation.accept(violation(version, docId, others.getFirst()));
     }
   }
 
@@ -96,7 +96,7 @@ public final class KeyIndex {
   public List<DocId> aliases(Overlay overlay, int collection, DocId base, int max) {
     List<Bytes> component = component(base);
     overlay.noteRead(ColumnFamilies.INDEX, keys.marker(collection, ID, component));
-    if (!isUsed.computeIfAbsent(collection, any -> hasStoredEntries(overlay, collection))) {
+    if (!isUsed.computeIfAbsent(collection, _ -> hasStoredEntries(overlay, collection))) {
       return List.of();
     }
     List<DocId> aliases = new ArrayList<>();

@@ -54,7 +54,7 @@ final class FieldVersions {
   String text() {
     Map<BigInteger, List<String>> groups = new TreeMap<>();
     stated.forEach(
-        (field, version) -> groups.computeIfAbsent(version, any -> new ArrayList<>()).add(field));
+        (field, version) -> groups.computeIfAbsent(version, _ -> new ArrayList<>()).add(field));
     var text = new StringBuilder(Objects.toString(others, ""));
     groups.forEach((version, fields) ->
         text.append(SEPARATOR).append(version).append(' ').append(String.join(" ", fields)));

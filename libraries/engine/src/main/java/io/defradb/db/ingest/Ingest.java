@@ -154,7 +154,7 @@ public final class Ingest {
         throw isOperationsFault(e) ? new IngestException(i, operation.offset(), e) : e;
       }
     }
-    if (!outcomes.isEmpty() && outcomes.get(0).status() == Status.TRUNCATING) {
+    if (!outcomes.isEmpty() && outcomes.getFirst().status() == Status.TRUNCATING) {
       transaction.commit();
       return new IngestResult(feedId.get(), done, outcomes);
     }

@@ -54,7 +54,7 @@ record ScaleHistory(SourceEntries entries, SourcePartition partition) {
     }
     // Each partition has its own entry, so that concurrent batches do not conflict.
     List<String> own = names(subject);
-    own.add(0, Integer.toString(partition.partition()));
+    own.addFirst(Integer.toString(partition.partition()));
     write(entries.entry(collection, 'z', own), Map.of(given, time));
     return null;
   }

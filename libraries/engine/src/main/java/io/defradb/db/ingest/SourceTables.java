@@ -161,7 +161,7 @@ final class SourceTables {
     for (List<String> names : entries.names(collection, 'u', SOURCES_MAX)) {
       int scale = scale(entries.read(entries.entry(collection, 'u', names)));
       if (scale >= 0) {
-        byTopic.computeIfAbsent(names.get(0), any -> new HashMap<>()).put(names.get(1), scale);
+        byTopic.computeIfAbsent(names.get(0), _ -> new HashMap<>()).put(names.get(1), scale);
       }
     }
     return new LinkedHashSet<>(byTopic.values());

@@ -50,6 +50,6 @@ record Truncation(
     }
     return next == null
         ? new Outcome(operation.offset(), Status.TRUNCATED, null)
-        : new Outcome(operation.offset(), Status.TRUNCATING, docIds.get(docIds.size() - 1));
+        : new Outcome(operation.offset(), Status.TRUNCATING, docIds.getLast());
   }
 }

@@ -19,7 +19,7 @@ import java.util.function.Function;
  */
 public record Codec<T>(BiConsumer<T, ByteSink> writer, Function<ByteSource, T> reader) {
   /** No bytes. It is the value of a table that is a set. */
-  public static final Codec<Boolean> EMPTY = new Codec<>((any, out) -> {}, in -> true);
+  public static final Codec<Boolean> EMPTY = new Codec<>((_, out) -> {}, in -> true);
 
   /** All remaining bytes. */
   public static final Codec<Bytes> BYTES = ofBytes(Bytes::unsafeArray, Bytes::wrap);

@@ -99,7 +99,7 @@ public final class BlockIndex implements AutoCloseable {
 
   private IndexTable newest() {
     List<IndexTable> all = tables;
-    return all.get(all.size() - 1);
+    return all.getLast();
   }
 
   private boolean hasRoom(long seq) {

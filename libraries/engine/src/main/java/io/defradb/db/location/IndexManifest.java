@@ -73,7 +73,7 @@ record IndexManifest(List<IndexRun> runs, long filedSeq, long formerSeq, long co
 
   IndexManifest withMerged(List<IndexRun> parts, @Nullable IndexRun run) {
     return new IndexManifest(
-        with(runs.indexOf(parts.get(0)), parts.size(), run), filedSeq, formerSeq, convertedSeq);
+        with(runs.indexOf(parts.getFirst()), parts.size(), run), filedSeq, formerSeq, convertedSeq);
   }
 
   private List<IndexRun> with(int at, int replaced, @Nullable IndexRun run) {

@@ -93,7 +93,7 @@ public final class Frame {
 
   /** Appends the list of records to their bytes and their dictionary, and compresses them. */
   static byte[] encode(ByteSink plain, int recordBytes, List<Slot> slots, long key) {
-    long seq = slots.get(0).seq;
+    long seq = slots.getFirst().seq;
     plain.varint(key - seq);
     for (Slot slot : slots) {
       plain.varint(slot.seq - seq).varint(slot.length);

@@ -38,7 +38,7 @@ public final class FrameWriter {
 
   /** Returns whether this frame can have a record with a number. */
   public boolean reaches(long seq) {
-    return slots.isEmpty() || seq - slots.get(0).seq() < Frame.SPAN_MAX - 1;
+    return slots.isEmpty() || seq - slots.getFirst().seq() < Frame.SPAN_MAX - 1;
   }
 
   /** Adds a record of another frame. */
@@ -134,7 +134,7 @@ public final class FrameWriter {
   private void writeEntry(LogEntry entry, @Nullable LogEntry first, boolean isOfBlock) {
     Cid cid = entry.cid();
     boolean followsFirst =
-        first != null && entry.heads().size() == 1 && entry.heads().get(0).equals(first.cid());
+        first != null && entry.heads().size() == 1 && entry.heads().getFirst().equals(first.cid());
     var shape =
         EntryShape.of(
             entry,

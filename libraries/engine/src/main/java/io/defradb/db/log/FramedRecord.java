@@ -82,7 +82,7 @@ final class FramedRecord implements LogRecord {
     if (blocks == null) {
       var reading = new Reading(true);
       reading.readRest(decoder -> reading.built.add(decoder.next()));
-      Cid commit = reading.entries.get(reading.entries.size() - 1).cid();
+      Cid commit = reading.entries.getLast().cid();
       if (commit != null
           && !reading.built.isEmpty()
           && reading.built.stream().noneMatch(block -> block.cid().equals(commit))) {
@@ -97,7 +97,7 @@ final class FramedRecord implements LogRecord {
 
   @Override
   public int blocksOfFirst() {
-    var unused = entries();
+    var _ = entries();
     return blocksOfFirst;
   }
 
@@ -203,7 +203,7 @@ final class FramedRecord implements LogRecord {
       Cid ofFirst = first == null ? null : first.cid();
       List<Cid> heads =
           !shape.has(EntryShape.FOLLOWS_FIRST)
-              ? in.list(any -> cid())
+              ? in.list(_ -> cid())
               : ofFirst == null ? List.of() : List.of(ofFirst);
       List<Conflict> conflicts =
           shape.has(EntryShape.HAS_CONFLICTS) ? LogCodec.readConflicts(in) : List.of();
@@ -212,7 +212,7 @@ final class FramedRecord implements LogRecord {
       Instant time = plus(first == null ? dictionary.time : first.time(), seconds, in.signed());
       Cid cid = shape.has(EntryShape.HAS_CID) ? cid() : null;
       if (shape.has(EntryShape.CID_OF_BLOCK) && !built.isEmpty()) {
-        cid = built.get(built.size() - 1).cid();
+        cid = built.getLast().cid();
       }
       return new LogEntry(
           seq,

@@ -59,7 +59,7 @@ public final class LogReader {
   /** Returns the only frame that can have an entry. */
   public Optional<Frame> frame(long seq) {
     Frame last = cached;
-    if (last != null && last.records().get(0).firstSeq() <= seq && seq <= last.key()) {
+    if (last != null && last.records().getFirst().firstSeq() <= seq && seq <= last.key()) {
       return Optional.of(last);
     }
     if (seq < 1 || seq > Long.MAX_VALUE - Frame.SPAN_MAX) {
@@ -96,7 +96,7 @@ public final class LogReader {
   /** Returns the earliest time of a removed entry; empty if the clock was set back around it. */
   private Optional<Instant> earliestTime(long seq) {
     return previous(seq)
-        .map(record -> record.entries().get(record.entries().size() - 1).time().minus(DISORDER_MAX))
+        .map(record -> record.entries().getLast().time().minus(DISORDER_MAX))
         .filter(earliest -> next(seq).filter(it -> it.time().isBefore(earliest)).isEmpty());
   }
 
@@ -274,8 +274,8 @@ public final class LogReader {
         return next;
       }
       List<LogEntry> entries = record.entries();
-      LogEntry first = entries.get(0);
-      LogEntry last = entries.get(entries.size() - 1);
+      LogEntry first = entries.getFirst();
+      LogEntry last = entries.getLast();
       if (first.seq() == last.seq() || first.seq() <= after) {
         return last;
       }

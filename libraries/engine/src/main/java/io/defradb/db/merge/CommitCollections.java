@@ -111,7 +111,8 @@ final class CommitCollections {
     if (commit.delta() instanceof Delta.Collection) {
       return commit.links().isEmpty()
           ? null
-          : CommitAccess.docId(context.source().requireBlock(commit.links().get(0).cid()).delta());
+          : CommitAccess.docId(
+              context.source().requireBlock(commit.links().getFirst().cid()).delta());
     }
     return CommitAccess.docId(commit.delta());
   }

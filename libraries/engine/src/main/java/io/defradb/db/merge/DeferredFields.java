@@ -148,7 +148,7 @@ public final class DeferredFields {
       complete.add(collection);
     }
     while (!first.isEmpty()) {
-      var key = new Key(first.get(0).field, docId);
+      var key = new Key(first.getFirst().field, docId);
       table.get(local, key).ifPresent(heads -> chains.put(key, heads));
       first = table.keys(local, key.lastOfField(), 1);
     }

@@ -38,7 +38,7 @@ final class DocumentQueues {
 
   /** Queues work. The future completes on a worker, or fails with BUSY. */
   <T> CompletableFuture<T> submit(String key, Supplier<T> work) {
-    return submitAll(List.of(key), Function.identity(), keys -> List.of(work.get())).get(0);
+    return submitAll(List.of(key), Function.identity(), keys -> List.of(work.get())).getFirst();
   }
 
   /**

@@ -84,7 +84,7 @@ final class MergeContext {
     return signature == null
         ? null
         : signers.computeIfAbsent(
-            cid, any -> signatures.signer(commit, source.requireRaw(signature)));
+            cid, _ -> signatures.signer(commit, source.requireRaw(signature)));
   }
 
   /** Frees the memory of {@link #signer} for a commit that this transaction does not apply. */

@@ -145,7 +145,7 @@ final class MergePlan {
    * applied.
    */
   boolean isChain() {
-    return !steps.isEmpty() && steps.get(steps.size() - 1).isChain();
+    return !steps.isEmpty() && steps.getLast().isChain();
   }
 
   /**
@@ -166,7 +166,7 @@ final class MergePlan {
       }
     }
     if (since > 0) {
-      stages.add(steps.get(steps.size() - 1).cid());
+      stages.add(steps.getLast().cid());
     }
     stages.addAll(later);
     return stages;

@@ -88,7 +88,7 @@ public final class MergeQueue {
       return CompletableFuture.failedFuture(e);
     }
     var result = new CompletableFuture<MergeOutcome>();
-    var unused =
+    var _ =
         rights
             .merge(
                 request,

@@ -77,7 +77,7 @@ final class MergeTransactions {
   /** Merges the first requests that fit into one transaction, at least one. */
   private List<Optional<MergeOutcome>> mergeFirst(
       List<MergeRequest> requests, Function<MergeRequest, SenderRights> rights) {
-    String peerId = requests.get(0).peerId();
+    String peerId = requests.getFirst().peerId();
     List<Optional<MergeOutcome>> outcomes = new ArrayList<>();
     try (var step = new MergeStep(memory, largeSteps, null);
         PendingCommits.Update update = pending.update(peerId);
@@ -85,7 +85,7 @@ final class MergeTransactions {
       // A rejected commit is submitted again, and counted then.
       PeerAdmissions.Session session = admissions.begin(transaction, peerId, new Rejections());
       if (requests.size() >= PREPARED_FROM) {
-        String id = requests.get(0).collectionId();
+        String id = requests.getFirst().collectionId();
         transaction
             .merger()
             .prepare(MergeQueue.collection(transaction.catalog(), id).collectionId());

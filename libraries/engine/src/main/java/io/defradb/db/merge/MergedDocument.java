@@ -244,7 +244,7 @@ final class MergedDocument {
     heads.addAll(deferred);
     history.visit(name, heads, part -> fields.requireField(name, part.block().delta()));
     history.replay(applier.state(), name, heads);
-    Cid tip = applier.state().heads().cids().get(0);
+    Cid tip = applier.state().heads().cids().getFirst();
     applier.finishLate(tip, context.source().requireBlock(tip), name);
     context.deferredFields().forget(shortId, name, docId);
     history.visit(

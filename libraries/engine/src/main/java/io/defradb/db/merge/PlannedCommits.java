@@ -36,7 +36,7 @@ record PlannedCommits(MergeContext context, ApplyContext target, List<PlannedCom
     }
     for (Map.Entry<DocId, List<PlannedCommit>> document : byDocument().entrySet()) {
       DocId docId = document.getKey();
-      PlannedCommit first = document.getValue().get(0);
+      PlannedCommit first = document.getValue().getFirst();
       CollectionVersion collection = first.collection();
       byte[] key = DocumentKey.of(target.catalog().shortId(collection.collectionId()), docId);
       byte[] record = key == null ? null : target.overlay().get(ColumnFamilies.STATE, key);
@@ -60,7 +60,7 @@ record PlannedCommits(MergeContext context, ApplyContext target, List<PlannedCom
     for (PlannedCommit commit : list) {
       DocId docId = commit.docId();
       if (docId != null) {
-        documents.computeIfAbsent(docId, any -> new ArrayList<>()).add(commit);
+        documents.computeIfAbsent(docId, _ -> new ArrayList<>()).add(commit);
       }
     }
     return documents;

@@ -140,8 +140,7 @@ final class PlannedMerge {
     if (docId == null) {
       return bytes;
     }
-    ImageSize image =
-        images.computeIfAbsent(docId, any -> new ImageSize(storedBytes(commit, docId)));
+    ImageSize image = images.computeIfAbsent(docId, _ -> new ImageSize(storedBytes(commit, docId)));
     for (DagLink link : commit.block().links()) {
       Bytes raw = source.raw(link.cid());
       int length = raw == null ? 0 : raw.length();
@@ -210,7 +209,7 @@ final class PlannedMerge {
       } else {
         MergedDocument document =
             documents.computeIfAbsent(
-                docId, any -> new MergedDocument(context, target, commit.collection(), docId));
+                docId, _ -> new MergedDocument(context, target, commit.collection(), docId));
         boolean isLast = commit.cid().equals(last.get(docId));
         switch (document.apply(commit.cid(), commit.block(), isLast)) {
           case CREATE -> noteGeneration(local, commit.collection(), document);

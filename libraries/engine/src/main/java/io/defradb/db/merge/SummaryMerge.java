@@ -134,7 +134,7 @@ final class SummaryMerge {
             merger.record(collection, docId),
             record,
             isFromSender(own.heads()));
-    List<MergeOutcome.Refusal> refusals = offered.refusals(admission, summary.heads().get(0));
+    List<MergeOutcome.Refusal> refusals = offered.refusals(admission, summary.heads().getFirst());
     if (!refusals.isEmpty()) {
       return new MergeOutcome.Refused(new MergeOutcome.Applied(0, List.of(), List.of()), refusals);
     }
@@ -251,7 +251,7 @@ final class SummaryMerge {
   }
 
   private CounterSum open(DocumentSummary.Field field) {
-    Block first = source.requireBlock(field.heads().get(0));
+    Block first = source.requireBlock(field.heads().getFirst());
     return CounterSum.decode(
         Objects.requireNonNull(DeltaCipher.plain(target.overlay(), first, field.sum())));
   }
@@ -366,7 +366,7 @@ final class SummaryMerge {
     long updates =
         commits.stream().filter(commit -> !SummarizedHeads.isDelete(commit.block())).count();
     if (updates == 0 && !record.heads().isEmpty()) {
-      Cid tip = record.heads().get(0).cid();
+      Cid tip = record.heads().getFirst().cid();
       for (String name : sums.keySet()) {
         setTotals(Map.of(name, Objects.requireNonNull(sums.get(name))));
         document.applier().finishLate(tip, source.requireBlock(tip), name);

@@ -48,8 +48,8 @@ final class DirectedEntries {
     this.to = to;
     this.first = first;
     this.descending = descending;
-    this.turn = descending.indexOf(!descending.get(0));
-    this.entries = new MergedEntries(lists, from, to, descending.get(0));
+    this.turn = descending.indexOf(!descending.getFirst());
+    this.entries = new MergedEntries(lists, from, to, descending.getFirst());
   }
 
   /** Returns the next entry, or {@code null} at the end. */

@@ -76,7 +76,7 @@ public final class DocIdRangeReader implements RangeReader {
   @Override
   public @Nullable Groups inOrder(List<Boolean> descending) {
     Cursor records =
-        descending.get(0) ? overlay.reverseCursor(column, keys) : overlay.cursor(column, keys);
+        descending.getFirst() ? overlay.reverseCursor(column, keys) : overlay.cursor(column, keys);
     return records == null ? null : Groups.of(documents.apply(records), true);
   }
 }

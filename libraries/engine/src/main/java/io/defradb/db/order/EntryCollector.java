@@ -66,7 +66,7 @@ final class EntryCollector {
         check.run();
 
         for (List<OrderUpdate<OrderDefinition>> orders : byCollection.values()) {
-          byte[] key = orders.get(0).definition().changedKey(entry, catalog);
+          byte[] key = orders.getFirst().definition().changedKey(entry, catalog);
           if (key != null
               && buffered.add(Bytes.wrap(key))
               && !addChange(orders, key, entry, images)) {

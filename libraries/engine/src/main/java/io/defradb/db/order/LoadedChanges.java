@@ -78,7 +78,7 @@ final class LoadedChanges implements Slices.Changes {
   Map<Integer, List<LogEntry>> byTag(LogOrder order) {
     return byOrder.computeIfAbsent(
         order.id(),
-        any -> {
+        _ -> {
           Map<Integer, List<LogEntry>> byTag = new HashMap<>();
           entries.forEach(entry ->
               tags.forEach(

@@ -63,7 +63,7 @@ final class LogOrderUpkeep {
       }
       if (manifest.seq() < now) {
         bySeq
-            .computeIfAbsent(manifest.seq(), any -> new ArrayList<>())
+            .computeIfAbsent(manifest.seq(), _ -> new ArrayList<>())
             .add(new OrderUpdate<>(runs, order, manifest.runs(), check));
       }
     }
@@ -120,7 +120,7 @@ final class LogOrderUpkeep {
           && !manifest.runs().isEmpty()
           && !order.id().startsWith(SUCCESSOR)
           && runs.manifest(successor(order).id()) == null
-          && isOutdated(order, manifest.runs().get(0))) {
+          && isOutdated(order, manifest.runs().getFirst())) {
         runs.publish(successor(order).id(), Manifest.EMPTY);
       }
     }

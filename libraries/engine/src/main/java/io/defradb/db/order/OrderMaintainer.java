@@ -146,7 +146,7 @@ public final class OrderMaintainer {
         missing.add(definition); // the documents are read faster than the log
       } else if (manifest.seq() < now) {
         bySeq
-            .computeIfAbsent(manifest.seq(), any -> new ArrayList<>())
+            .computeIfAbsent(manifest.seq(), _ -> new ArrayList<>())
             .add(new OrderUpdate<>(open, definition, manifest.runs(), check));
       }
     }

@@ -60,7 +60,7 @@ final class OrderUpdate<T extends Order> {
     writer.finish().ifPresent(runs::add);
     int first = firstToMerge();
     if (first < runs.size()) {
-      merge(first, any -> false);
+      merge(first, _ -> false);
     }
   }
 

@@ -50,7 +50,7 @@ final class RangeUnion {
       heads
           .computeIfAbsent(
               Arrays.copyOfRange(entry, entry.length - 1 - suffixBytes, entry.length - 1),
-              any -> new ArrayList<>(1))
+              _ -> new ArrayList<>(1))
           .add(entries);
     }
   }

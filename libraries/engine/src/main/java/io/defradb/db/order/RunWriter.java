@@ -58,7 +58,7 @@ final class RunWriter {
       batch = new WriteBatch();
     }
     if (!isRoot) {
-      add(level + 1, open.entries.get(0));
+      add(level + 1, open.entries.getFirst());
     }
     open.entries.clear();
   }

@@ -204,7 +204,7 @@ public final class Overlay implements AutoCloseable {
     }
     bytes += size;
     TreeMap<byte[], Change> own =
-        writes.computeIfAbsent(columnFamily, any -> new TreeMap<>(Arrays::compareUnsigned));
+        writes.computeIfAbsent(columnFamily, _ -> new TreeMap<>(Arrays::compareUnsigned));
     Change before = own.put(key, new Change(value));
     lastReads.remove(columnFamily);
     if (isUndoKept) {
@@ -238,7 +238,7 @@ public final class Overlay implements AutoCloseable {
     } catch (RuntimeException | Error e) {
       int kept = spills == spillsBefore ? before : 0;
       while (undo.size() > kept) {
-        undo.remove(undo.size() - 1).run();
+        undo.removeLast().run();
       }
       throw e;
     } finally {

@@ -253,7 +253,7 @@ public final class Rebuild {
       Inspection view, StoredBlocks blocks, byte[] key, Supplier<byte[]> stored) {
     Frame frame = Frame.decode(LogKeys.seq(key), stored.get());
     List<LogRecord> lost =
-        frame.records().stream().filter(it -> isLost(view, it.entries().get(0))).toList();
+        frame.records().stream().filter(it -> isLost(view, it.entries().getFirst())).toList();
     if (lost.isEmpty()) {
       return;
     }

@@ -58,7 +58,7 @@ public final class Recovery {
       }
       remove(page.stream().filter(lost -> !missing.contains(lost)).toList());
       action.accept(missing);
-      last = page.get(page.size() - 1);
+      last = page.getLast();
     }
   }
 

@@ -65,6 +65,6 @@ public record BackupTimes(List<Instant> times) {
   public boolean lacks(Instant time) {
     return !times.isEmpty()
         && !times.contains(time)
-        && (times.size() < TIMES_MAX || time.isAfter(times.get(0)));
+        && (times.size() < TIMES_MAX || time.isAfter(times.getFirst()));
   }
 }

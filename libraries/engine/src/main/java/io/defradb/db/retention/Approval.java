@@ -197,7 +197,7 @@ final class Approval {
       return CompletableFuture.completedFuture(null);
     }
     // The response for the newest document shows whether a keeper has lost data since its promise.
-    Candidate newest = promised.get(promised.size() - 1);
+    Candidate newest = promised.getLast();
     asked.add(newest);
     return askKeepers(isPreview)
         .thenRun(() -> {

@@ -168,7 +168,7 @@ final class CollectionRetention {
   }
 
   private boolean step(Rule rule, CollectionVersion collection, CollectionSizes sizes, long round) {
-    LogPass pass = passes.computeIfAbsent(rule, any -> new LogPass());
+    LogPass pass = passes.computeIfAbsent(rule, _ -> new LogPass());
     Request request = requests.get(rule);
     if (request == null) {
       long excess = rule.excess(policy, sizes.get(collection));
@@ -225,7 +225,7 @@ final class CollectionRetention {
       for (Candidate candidate : selection.candidates.values()) {
         if (candidate.isCut) {
           Proposal proposal = proposals.get(candidate.docId);
-          if (proposal == null || proposal.tip.seq() <= candidate.seqs.get(0)) {
+          if (proposal == null || proposal.tip.seq() <= candidate.seqs.getFirst()) {
             proposal = new Proposal(candidate.tip, fieldHeads(transaction, candidate.docId));
             proposals.put(candidate.docId, proposal);
           }
@@ -242,7 +242,7 @@ final class CollectionRetention {
       CompletableFuture<Void> approved =
           new Approval(context, transaction, selection).ask(false).toCompletableFuture();
       if (!approved.isDone()) {
-        var unused = approved.thenRun(wake);
+        var _ = approved.thenRun(wake);
       }
       return new Request(selection, approved);
     }

@@ -85,7 +85,7 @@ final class Execution {
     }
     transaction.markers().prepare(collection.collectionId());
     for (Candidate candidate : selection.candidates.values()) {
-      long first = candidate.seqs.get(0);
+      long first = candidate.seqs.getFirst();
       if (arePromisesVoid && (candidate.isPromised || selection.rule == Rule.PROMISE)) {
         repeatFrom = Math.min(repeatFrom, first);
       } else if (candidate.outcome instanceof Candidate.Waiting waiting) {
@@ -157,7 +157,7 @@ final class Execution {
       return Eviction.Author.THIS_NODE;
     }
     var own = new OwnCommits(removal.transaction().commits());
-    return candidate.isUnsigned && !own.hasAny(candidate.tip.heads(), 0, any -> true)
+    return candidate.isUnsigned && !own.hasAny(candidate.tip.heads(), 0, _ -> true)
         ? Eviction.Author.UNSIGNED_PEER
         : Eviction.Author.PEER;
   }

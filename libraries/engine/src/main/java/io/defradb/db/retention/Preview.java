@@ -87,7 +87,7 @@ final class Preview {
   private long size() {
     try (Snapshot snapshot = context.store().snapshot()) {
       StorageReport.Usage usage =
-          new StorageScan(context, transaction, snapshot).measure(List.of(collection)).get(0);
+          new StorageScan(context, transaction, snapshot).measure(List.of(collection)).getFirst();
       if (policy.keepers().isEmpty()
           && CollectionSizes.withReserve(usage.markerBytes()) > policy.maxBytes() / 2) {
         problems.add(
@@ -163,7 +163,7 @@ final class Preview {
           .candidates
           .values()
           .removeIf(candidate ->
-              counted.contains(candidate.seqs.get(0)) || counted.contains(candidate.tip.seq()));
+              counted.contains(candidate.seqs.getFirst()) || counted.contains(candidate.tip.seq()));
       new Approval(context, transaction, selection).ask(true).toCompletableFuture().join();
       selection.candidates.values().forEach(this::add);
       uncutCounters.addAll(selection.uncutCounters);

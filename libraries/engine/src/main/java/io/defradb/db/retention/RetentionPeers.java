@@ -44,7 +44,7 @@ public interface RetentionPeers {
       RetentionPolicy policy, ConfirmationRequest request) {
     return CompletableFuture.completedFuture(
         Map.of(
-            policy.keepers().get(0),
+            policy.keepers().getFirst(),
             Confirmation.refusal("replication is not running on this node")));
   }
 

@@ -122,7 +122,7 @@ final class Selection {
     try (LogReader.Records records = transaction.log().records(start)) {
       for (LogRecord record = records.next(); isAtEnd && record != null; record = records.next()) {
         List<LogEntry> entries = record.entries();
-        LogEntry entry = entries.get(entries.size() - 1);
+        LogEntry entry = entries.getLast();
         // An entry from before the clock was set back must not hold up the later entries.
         boolean isFuture = entry.time().isAfter(now.plus(AGE_MIN));
         if ((entry.time().isAfter(due) && !isFuture)

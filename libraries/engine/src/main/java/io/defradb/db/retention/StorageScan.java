@@ -86,8 +86,8 @@ record StorageScan(RetentionContext context, Transaction transaction, Snapshot s
         }
         List<LogEntry> entries = record.entries();
         Footprint footprint = Footprint.of(record, imageSeq == seq ? images.value() : null);
-        EntryCollections.of(transaction.catalog(), transaction.commits(), entries.get(0))
-            .filter(id -> entries.get(0).kind() != LogEntry.Kind.SCHEMA)
+        EntryCollections.of(transaction.catalog(), transaction.commits(), entries.getFirst())
+            .filter(id -> entries.getFirst().kind() != LogEntry.Kind.SCHEMA)
             .ifPresent(id -> visitor.accept(id, footprint));
       }
     }

@@ -184,7 +184,8 @@ final class GroupCommitter {
     accepted.batch.setUrgent(
         accepted.members.stream().allMatch(it -> it.encoded.transaction().isUrgent()));
     accepted.batch.setFreeingSpace(
-        (accepted.members.size() == 1 && accepted.members.get(0).encoded.transaction().isRemoval())
+        (accepted.members.size() == 1
+                && accepted.members.getFirst().encoded.transaction().isRemoval())
             || accepted.batch.operations().stream()
                 .allMatch(OverlayLocalState::isDeliveryProgress));
     store.write(accepted.batch, durability(accepted));

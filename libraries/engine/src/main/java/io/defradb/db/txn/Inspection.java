@@ -28,7 +28,7 @@ public record Inspection(
   /** Returns the active version of a collection, or else its last version. */
   public CollectionVersion collection(String collectionId) {
     List<CollectionVersion> versions = catalog.versionsOf(collectionId);
-    return catalog.activeById().getOrDefault(collectionId, versions.get(versions.size() - 1));
+    return catalog.activeById().getOrDefault(collectionId, versions.getLast());
   }
 
   /** Returns the collection of a key in the documents or indexes; empty if it was dropped. */

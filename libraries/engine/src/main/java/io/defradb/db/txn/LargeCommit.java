@@ -174,7 +174,7 @@ final class LargeCommit {
           value = numberedValue(columnFamily, value, real);
           return true;
         }
-        rest.computeIfAbsent(columnFamily, any -> new TreeMap<>(Arrays::compareUnsigned))
+        rest.computeIfAbsent(columnFamily, _ -> new TreeMap<>(Arrays::compareUnsigned))
             .put(key, new Overlay.Change(value));
       }
       return false;

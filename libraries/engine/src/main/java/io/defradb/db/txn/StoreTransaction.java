@@ -487,7 +487,7 @@ final class StoreTransaction implements Transaction {
     // Received rights can be the first that this node has, and so count as a grant to everyone.
     noteChange(collection, docId, "*", lost);
     if (isOwnerReplaced) {
-      Cid head = tip.heads().get(0);
+      Cid head = tip.heads().getFirst();
       DocumentApplier.logAgain(target, collection, docId, head, reader.block(head).orElseThrow());
     }
   }

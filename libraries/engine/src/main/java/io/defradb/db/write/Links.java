@@ -81,7 +81,7 @@ record Links(
       return ValueConverter.EXACT.field(relation.name(), FieldKind.ID, ValueConverter.input(given));
     }
     Map<String, Value> parts =
-        given instanceof Value.Fields object ? object.values() : Map.of(names.get(0), given);
+        given instanceof Value.Fields object ? object.values() : Map.of(names.getFirst(), given);
     Map<String, Value> key = new LinkedHashMap<>();
     for (String name : names) {
       FieldKind kind = StoredFields.kind(target.field(name).orElseThrow());

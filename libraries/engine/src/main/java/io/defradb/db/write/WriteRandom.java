@@ -43,7 +43,7 @@ public interface WriteRandom {
       @Override
       public long counterNonce(String collectionId, long height) {
         long nonce = counterNonce();
-        long run = runs.computeIfAbsent(collectionId, any -> nonce);
+        long run = runs.computeIfAbsent(collectionId, _ -> nonce);
         return height > RunNonce.FIRST_HEIGHTS ? RunNonce.of(run, nonce) : nonce;
       }
 

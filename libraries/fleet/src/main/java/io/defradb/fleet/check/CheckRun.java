@@ -69,10 +69,10 @@ public final class CheckRun {
 
   /** Starts the comparisons. No further comparison starts once the result is completed. */
   public CompletableFuture<FleetCheck> start() {
-    var unused =
+    var _ =
         runAll(plan.steps)
-            .thenCompose(any -> runAll(worthRepeating()))
-            .whenComplete((any, failure) -> {
+            .thenCompose(_ -> runAll(worthRepeating()))
+            .whenComplete((_, failure) -> {
               if (failure == null) {
                 result.complete(summary());
               } else {
@@ -116,7 +116,7 @@ public final class CheckRun {
         new CheckOptions(
             request.isRepair() ? Mode.REPAIR : Mode.COUNT,
             listed.get() < LISTED_TOTAL_MAX ? request.listedMax() : 0);
-    var unused =
+    var _ =
         links
             .checks()
             .check(step.member().id(), step.hub().id(), step.collection(), options)

@@ -171,7 +171,7 @@ public final class Flows implements AutoCloseable {
       }
     }
     groups.forEach((key, group) ->
-        selectors.computeIfAbsent(key, any -> new HubSelector(context)).update(group));
+        selectors.computeIfAbsent(key, _ -> new HubSelector(context)).update(group));
     publish();
     services.sharingChanged();
     context.pushes().suspendExcept(links.connected());

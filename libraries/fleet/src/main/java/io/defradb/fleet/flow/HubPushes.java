@@ -112,8 +112,7 @@ final class HubPushes {
         }
         try {
           if (!flow.getValue().equals(Sharing.UNFILTERED)) {
-            var unused =
-                services.filters().compile(collection, flow.getValue(), transaction.catalog());
+            var _ = services.filters().compile(collection, flow.getValue(), transaction.catalog());
           }
           filters.put(flow.getKey(), flow.getValue());
           if (!flow.getValue().equals(stored.get(id)) || !owned.contains(id)) {

@@ -133,7 +133,7 @@ public record TopicFilter(List<String> levels) {
 
   /** A wildcard in the first level does not match the broker's own topics, such as $SYS. */
   private boolean excludes(TopicFilter other) {
-    return isWildcard(levels.get(0)) && other.levels.get(0).startsWith("$");
+    return isWildcard(levels.getFirst()) && other.levels.getFirst().startsWith("$");
   }
 
   private static boolean isWildcard(String level) {

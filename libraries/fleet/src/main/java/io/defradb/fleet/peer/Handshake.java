@@ -105,7 +105,7 @@ record Handshake(
     MemberAccount account =
         membership
             .contact(state, member)
-            .filter(any -> state.isHub())
+            .filter(_ -> state.isHub())
             .map(RegisteredDevice.Contact::report)
             .map(MemberReport::account)
             .orElse(null);

@@ -120,7 +120,7 @@ public record Rollout(Database database, boolean movesDocuments) {
             "Create the fleet "
                 + name
                 + " with this node as the hub "
-                + file.layout().hubs().get(0).name()
+                + file.layout().hubs().getFirst().name()
                 + ".");
       }
       steps.addAll(DefinitionSteps.between(before, adopted, after));

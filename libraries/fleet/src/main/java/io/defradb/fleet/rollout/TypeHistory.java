@@ -67,7 +67,7 @@ final class TypeHistory {
     if (adopted.isEmpty()) {
       return List.of();
     }
-    return SchemaOffer.select(catalog.all(), adopted, any -> true).versions().stream()
+    return SchemaOffer.select(catalog.all(), adopted, _ -> true).versions().stream()
         .filter(it -> adopted.contains(it.name()))
         .map(it -> withoutLocalSides(it, ids))
         .filter(
@@ -208,7 +208,7 @@ final class TypeHistory {
     Schema schema =
         SchemaIds.assign(
                 List.of(new Schema(old.collectionId(), old.versionId(), old.name(), stored)))
-            .get(0);
+            .getFirst();
     return resolved(
         version(
             wanted,

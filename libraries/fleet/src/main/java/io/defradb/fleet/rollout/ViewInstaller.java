@@ -48,7 +48,7 @@ record ViewInstaller(Transaction transaction, Set<String> managed) {
               ErrorCode.INVALID_SCHEMA, "this node has its own, different " + name + ": drop it");
         }
       }
-      new CollectionEditor().addView(transaction, view.sdl(), any -> query);
+      new CollectionEditor().addView(transaction, view.sdl(), _ -> query);
     } catch (DefraException failure) {
       throw new DefraException(failure.code(), "cannot add the view " + view.name(), failure);
     }

@@ -130,7 +130,7 @@ final class Displacements implements FleetRecords.Arbiter {
         store.list(FleetStore.Table.LAST_FILE).stream()
             .map(LastFile::of)
             .findFirst()
-            .filter(any -> isHub)
+            .filter(_ -> isHub)
             .orElse(null);
     if (last == null) {
       noteDisplacement(current, offered, isHub);

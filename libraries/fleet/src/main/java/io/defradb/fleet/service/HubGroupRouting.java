@@ -95,7 +95,7 @@ final class HubGroupRouting implements GroupRouting {
   /** Returns the fields of which every filter requires certain values. */
   private static Set<String> partitionFields(List<DocumentFilter.Test> tests) {
     Set<String> fields =
-        new TreeSet<>(tests.isEmpty() ? Set.of() : tests.get(0).required().keySet());
+        new TreeSet<>(tests.isEmpty() ? Set.of() : tests.getFirst().required().keySet());
     tests.forEach(it -> fields.retainAll(it.required().keySet()));
     return fields;
   }

@@ -146,7 +146,7 @@ record HubOperations(FleetMember member, Duration reportWait) implements Fleet {
     Host host = member.membership.host();
     return member.rootKey.found(
         new Charter.CharterHub(
-            first.hubs().get(0).name(), host.id(), member.node.did(), host.addresses()));
+            first.hubs().getFirst().name(), host.id(), member.node.did(), host.addresses()));
   }
 
   private FleetState requireHub() {

@@ -145,7 +145,7 @@ record MemberRetention(Retention retention, FleetStore store) {
   private static String keeper(PeerAddresses hub) {
     return hub.addresses().isEmpty()
         ? hub.id().toString()
-        : hub.id().in(hub.addresses().get(0)).toString();
+        : hub.id().in(hub.addresses().getFirst()).toString();
   }
 
   private Set<String> managed() {

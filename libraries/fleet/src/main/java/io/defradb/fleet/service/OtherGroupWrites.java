@@ -172,7 +172,7 @@ final class OtherGroupWrites {
       Transaction transaction, String name, HubGroupRouting routing) {
     CollectionVersion collection = transaction.catalog().activeByName(name).orElse(null);
     if (collection == null) {
-      return any -> false;
+      return _ -> false;
     }
     Predicate<Function<String, Value>> test = routing.forOthers(transaction.catalog(), collection);
     return docId ->

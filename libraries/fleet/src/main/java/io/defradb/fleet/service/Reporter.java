@@ -173,7 +173,7 @@ final class Reporter {
     return running == null
         ? state
             .mqtt()
-            .map(any ->
+            .map(_ ->
                 "it stores no MQTT messages, because only a node with the library defradb-mqtt can subscribe")
         : Optional.of(running.status().problem())
             .filter(it -> !it.isEmpty())
@@ -245,12 +245,12 @@ final class Reporter {
       String subject = problem.docId().isEmpty() ? problem.message() : problem.collection();
       kinds
           .computeIfAbsent(
-              List.of(problem.peer(), problem.cause(), subject), any -> new ArrayList<>())
+              List.of(problem.peer(), problem.cause(), subject), _ -> new ArrayList<>())
           .add(problem);
     }
     return kinds.values().stream()
         .map(same ->
-            withHubName(state, same.get(0))
+            withHubName(state, same.getFirst())
                 + (same.size() == 1 ? "" : " (and at least " + (same.size() - 1) + " more)"))
         .toList();
   }

@@ -19,7 +19,7 @@ final class UnfitDevices {
     Map<String, SortedSet<String>> affected = new TreeMap<>();
     for (Member device : devices) {
       for (String problem : next.problems(device.role(), device.labels())) {
-        affected.computeIfAbsent(problem, any -> new TreeSet<>()).add(device.name());
+        affected.computeIfAbsent(problem, _ -> new TreeSet<>()).add(device.name());
       }
     }
     return affected.entrySet().stream()

@@ -47,9 +47,7 @@ public record Charter(
 
   /** Returns the fleet's current public key. */
   public PeerId key() {
-    return successors.isEmpty()
-        ? firstKey
-        : new PeerId(successors.get(successors.size() - 1).payload());
+    return successors.isEmpty() ? firstKey : new PeerId(successors.getLast().payload());
   }
 
   public Optional<CharterHub> hub(PeerId peer) {

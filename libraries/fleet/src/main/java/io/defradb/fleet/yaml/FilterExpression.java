@@ -43,7 +43,7 @@ final class FilterExpression {
 
   private YamlValue joined(String word, Supplier<YamlValue> part) {
     List<YamlValue> parts = separated(word, part);
-    return parts.size() == 1 ? parts.get(0) : entry("_" + word, list(parts));
+    return parts.size() == 1 ? parts.getFirst() : entry("_" + word, list(parts));
   }
 
   private List<YamlValue> separated(String separator, Supplier<YamlValue> part) {

@@ -112,7 +112,7 @@ final class FlowReader {
         if (isForAll ? denied.size() == wanted.size() : !denied.isEmpty()) {
           throw flow.error(
               "the role "
-                  + denied.get(0)
+                  + denied.getFirst()
                   + " may not "
                   + (kind == Flow.Kind.UP ? "write " : "read ")
                   + collection

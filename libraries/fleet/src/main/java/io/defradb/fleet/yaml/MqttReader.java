@@ -127,7 +127,7 @@ public final class MqttReader {
             url,
             entry.has("version")
                 ? entry.get("version").oneOf("version", MqttSource.VERSIONS)
-                : MqttSource.VERSIONS.get(0),
+                : MqttSource.VERSIONS.getFirst(),
             entry.has("qos")
                 ? Integer.parseInt(entry.get("qos").oneOf("qos", List.of("1", "2")))
                 : 2,

@@ -204,7 +204,7 @@ public record Multiaddr(List<Part> parts) {
 
   /** Returns the last part, which names the peer if the address includes one. */
   public Part last() {
-    return parts.get(parts.size() - 1);
+    return parts.getLast();
   }
 
   /** Returns this address with a part appended. */
@@ -242,7 +242,7 @@ public record Multiaddr(List<Part> parts) {
    * /64 network, which is usually assigned to one household or machine.
    */
   public Bytes sourceNetwork() {
-    Part host = parts.get(0);
+    Part host = parts.getFirst();
     return host.protocol() == AddressProtocol.IP6
         ? host.value().slice(0, IP6_NETWORK_BYTES)
         : host.value();

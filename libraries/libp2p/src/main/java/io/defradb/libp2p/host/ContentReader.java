@@ -29,7 +29,7 @@ final class ContentReader implements StreamReader {
               stream.connection(),
               limit,
               () -> reader.refuse(ErrorCode.PEER_TIMEOUT, "the peer did not finish in time"));
-      var unused = reader.result.whenComplete((bytes, failure) -> timer.cancel());
+      var _ = reader.result.whenComplete((bytes, failure) -> timer.cancel());
       stream.read(reader);
     });
     return reader.result;

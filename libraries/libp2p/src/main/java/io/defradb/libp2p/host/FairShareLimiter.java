@@ -47,7 +47,7 @@ public final class FairShareLimiter<T> {
 
   /** Returns {@code places} permits that {@code who} acquired. */
   public synchronized void release(T who, int places) {
-    taken.computeIfPresent(who, (any, own) -> own == places ? null : own - places);
+    taken.computeIfPresent(who, (_, own) -> own == places ? null : own - places);
     count -= places;
   }
 }

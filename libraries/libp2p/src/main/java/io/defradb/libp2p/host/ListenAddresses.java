@@ -29,7 +29,7 @@ final class ListenAddresses {
     // start.
     Map<String, Multiaddr> resolved = new LinkedHashMap<>();
     for (Multiaddr address : bound) {
-      Multiaddr.Part first = address.parts().get(0);
+      Multiaddr.Part first = address.parts().getFirst();
       if (isWildcard(address)) {
         for (InetAddress own : ownAddresses()) {
           if (own instanceof Inet6Address == (first.protocol() == AddressProtocol.IP6)) {
@@ -45,7 +45,7 @@ final class ListenAddresses {
   }
 
   static boolean isWildcard(Multiaddr address) {
-    Multiaddr.Part first = address.parts().get(0);
+    Multiaddr.Part first = address.parts().getFirst();
     return (first.protocol() == AddressProtocol.IP4 || first.protocol() == AddressProtocol.IP6)
         && first.value().equals(Bytes.wrap(new byte[first.value().length()]));
   }

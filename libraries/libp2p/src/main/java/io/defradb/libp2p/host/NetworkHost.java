@@ -301,7 +301,7 @@ public final class NetworkHost implements Host {
     loop.execute(() -> {
       Optional<HostConnection> open =
           table.all().stream()
-              .filter(any -> !address.isRelayed()) // all peers behind a relay have its address
+              .filter(_ -> !address.isRelayed()) // all peers behind a relay have its address
               .filter(any -> any.remoteAddress().equals(address))
               .findFirst();
       if (open.isPresent()) {

@@ -108,7 +108,7 @@ final class OutboundConnections {
     CompletableFuture<Connection> result = dial.start();
     if (!result.isDone()) {
       dials.put(peer, dial);
-      var unused = result.whenComplete((connection, failure) -> dials.remove(peer));
+      var _ = result.whenComplete((connection, failure) -> dials.remove(peer));
     }
     return result;
   }

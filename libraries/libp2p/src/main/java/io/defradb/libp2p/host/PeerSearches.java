@@ -32,7 +32,7 @@ final class PeerSearches {
     if (earlier != null) {
       return earlier;
     }
-    var unused = search.whenComplete((connection, end) -> running.remove(peer, search));
+    var _ = search.whenComplete((connection, end) -> running.remove(peer, search));
     finder
         .find(peer)
         .thenCompose(connect)

@@ -24,7 +24,7 @@ public final class Proposal extends Negotiation {
 
   /** Returns the header and the first proposal. */
   public Bytes opening() {
-    return Line.write(HEADER, protocols.get(0));
+    return Line.write(HEADER, protocols.getFirst());
   }
 
   @Override

@@ -134,7 +134,7 @@ public final class PortMapping implements AutoCloseable {
   private Map<InetAddress, List<Multiaddr>> privateAddresses() throws IOException {
     Map<InetAddress, List<Multiaddr>> byIp = new LinkedHashMap<>();
     for (Multiaddr address : host.listenAddresses()) {
-      Multiaddr.Part first = address.parts().get(0);
+      Multiaddr.Part first = address.parts().getFirst();
       if (first.protocol() == AddressProtocol.IP4 && address.reach() == AddressReach.PRIVATE) {
         InetAddress ip = InetAddress.getByAddress(first.value().toArray());
         byIp.computeIfAbsent(ip, key -> new ArrayList<>()).add(address);

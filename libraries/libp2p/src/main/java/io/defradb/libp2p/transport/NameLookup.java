@@ -38,7 +38,7 @@ public record NameLookup(Executor blocking) {
 
   /** Returns whether the address begins with an IP address, not with a name. */
   public static boolean isIp(Multiaddr address) {
-    AddressProtocol host = address.parts().get(0).protocol();
+    AddressProtocol host = address.parts().getFirst().protocol();
     return host == AddressProtocol.IP4 || host == AddressProtocol.IP6;
   }
 
@@ -55,7 +55,7 @@ public record NameLookup(Executor blocking) {
     if (isIp(address)) {
       return CompletableFuture.completedStage(List.of(ip(address)));
     }
-    Multiaddr.Part host = address.parts().get(0);
+    Multiaddr.Part host = address.parts().getFirst();
     try {
       return CompletableFuture.supplyAsync(() -> named(host), blocking);
     } catch (RejectedExecutionException busy) {
@@ -67,7 +67,7 @@ public record NameLookup(Executor blocking) {
   /** Returns the IP address with which {@code address} begins. */
   public static InetAddress ip(Multiaddr address) {
     try {
-      return InetAddress.getByAddress(address.parts().get(0).value().unsafeArray());
+      return InetAddress.getByAddress(address.parts().getFirst().value().unsafeArray());
     } catch (UnknownHostException e) {
       throw new AssertionError("an address has 4 or 16 bytes", e);
     }

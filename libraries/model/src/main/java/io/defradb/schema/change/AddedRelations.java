@@ -164,7 +164,7 @@ public final class AddedRelations {
       throw new DefraException(
           ErrorCode.INVALID_SCHEMA,
           "several fields lead back: choose one with @relation(name: \""
-              + found.get(0).name()
+              + found.getFirst().name()
               + "\")",
           "Place",
           type + "." + field.name(),
@@ -172,8 +172,8 @@ public final class AddedRelations {
           found.stream().map(it -> target + "." + it.name()).collect(Collectors.joining(", ")));
     }
     String relation = Objects.requireNonNull(field.relationName());
-    if (found.size() == 1 && !relation.equals(found.get(0).relationName())) {
-      setRelation(target, found.get(0).name(), relation);
+    if (found.size() == 1 && !relation.equals(found.getFirst().relationName())) {
+      setRelation(target, found.getFirst().name(), relation);
     }
   }
 

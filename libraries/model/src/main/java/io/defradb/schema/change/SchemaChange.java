@@ -175,7 +175,7 @@ public final class SchemaChange {
   /** Returns the version with a lens that was set before the version existed. */
   private static CollectionVersion withLens(CollectionVersion version, @Nullable String lensJson) {
     if (lensJson == null
-        || !(version.sources().get(0) instanceof CollectionVersion.Source.Collection source)) {
+        || !(version.sources().getFirst() instanceof CollectionVersion.Source.Collection source)) {
       return version;
     }
     return version.withSources(List.of(source.withTransform(lensJson)));

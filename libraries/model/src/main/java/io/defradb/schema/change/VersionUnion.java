@@ -87,7 +87,7 @@ public record VersionUnion(CollectionVersion local, CollectionVersion remote) {
       return base.withFields(fields, base.schema());
     }
     var patched = new Schema(base.collectionId(), base.versionId(), base.name(), shared);
-    return base.next(fields, SchemaIds.assign(List.of(patched)).get(0), null);
+    return base.next(fields, SchemaIds.assign(List.of(patched)).getFirst(), null);
   }
 
   private CollectionField combined(CollectionField field) {

@@ -85,7 +85,7 @@ final class DraftCompletion {
       }
     }
     entries.sort(Comparator.comparing(Entry::name));
-    entries.add(0, new Entry(DOC_ID, null, false));
+    entries.addFirst(new Entry(DOC_ID, null, false));
     return entries;
   }
 
@@ -98,7 +98,7 @@ final class DraftCompletion {
       }
     }
     fields.sort(Comparator.comparing(SchemaField::name));
-    fields.add(0, new SchemaField(DOC_ID, ID, CrdtType.NONE));
+    fields.addFirst(new SchemaField(DOC_ID, ID, CrdtType.NONE));
     if (!draft.isEmbeddedOnly()) {
       for (Entry entry : sortedEntries(draft)) {
         if (entry.isRelation() && !entry.isKey()) {

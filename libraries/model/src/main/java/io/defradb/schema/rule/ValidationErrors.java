@@ -62,7 +62,7 @@ final class ValidationErrors {
   /** Throws the collected errors, if any: a single one unchanged, several with one line each. */
   void throwAny() {
     if (found.size() == 1) {
-      throw found.get(0);
+      throw found.getFirst();
     }
     if (!found.isEmpty()) {
       throw new DefraException(

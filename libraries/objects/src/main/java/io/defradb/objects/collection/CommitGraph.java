@@ -91,7 +91,7 @@ final class CommitGraph {
   }
 
   private List<Map<?, ?>> select(String selection) {
-    return requests.select(List.of(selection)).get(0);
+    return requests.select(List.of(selection)).getFirst();
   }
 
   private List<Map<?, ?>> selectIfStored(String selection) {

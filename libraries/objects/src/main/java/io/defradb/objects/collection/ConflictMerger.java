@@ -75,7 +75,7 @@ record ConflictMerger(DocumentStore store, ObjectLoader<?> loader) {
    * merged value.
    */
   Value merged(Row row, MappedField field) {
-    return merged(row, field, any -> true);
+    return merged(row, field, _ -> true);
   }
 
   private Value merged(Row row, MappedField field, Predicate<String> isOwn) {

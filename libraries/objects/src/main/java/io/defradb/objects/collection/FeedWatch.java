@@ -16,7 +16,8 @@ import org.slf4j.Logger;
 /** The thread of a listener. It repeats a step until it is closed, and backs off after failures. */
 abstract class FeedWatch implements Watch {
   private static final Logger LOG = Loggers.get("objects");
-  private static final Backoff BACKOFF = Backoff.doubling(Duration.ofMillis(100), Duration.ofSeconds(10));
+  private static final Backoff BACKOFF =
+      Backoff.doubling(Duration.ofMillis(100), Duration.ofSeconds(10));
 
   private final String collection;
   private final Supplier<ChangeReader> feed;

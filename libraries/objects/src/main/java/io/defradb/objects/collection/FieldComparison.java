@@ -126,16 +126,16 @@ final class FieldComparison {
       case IN ->
           !hasOneStoredForm(field.kind())
               ? null
-              : operands.size() == 1 ? Map.of("_eq", stored().get(0)) : Map.of("_in", stored());
+              : operands.size() == 1 ? Map.of("_eq", stored().getFirst()) : Map.of("_in", stored());
       case CONTAINS ->
           hasOneStoredForm(field.kind().element())
-              ? Map.of("_any", Map.of("_eq", stored().get(0)))
+              ? Map.of("_any", Map.of("_eq", stored().getFirst()))
               : null;
       case STARTS_WITH -> like("");
       case CONTAINS_TEXT -> like("%");
       case GT, GE, LT, LE ->
           JavaComparison.isStoredInOrder(field)
-              ? Map.of("_" + operator.name().toLowerCase(Locale.ROOT), stored().get(0))
+              ? Map.of("_" + operator.name().toLowerCase(Locale.ROOT), stored().getFirst())
               : null;
     };
   }
@@ -160,7 +160,7 @@ final class FieldComparison {
   private @Nullable Map<String, ?> like(String start) {
     return field.isCustomized()
         ? null
-        : Map.of("_like", start + operands.get(0).toString().replace("%", "[%%]") + "%");
+        : Map.of("_like", start + operands.getFirst().toString().replace("%", "[%%]") + "%");
   }
 
   private List<Object> stored() {

@@ -80,8 +80,8 @@ final class LostValues<T> {
                 new Loss(
                     field,
                     kept.values().getOrDefault(field, Value.NULL),
-                    heads.get(0).cid(),
-                    heads.get(heads.size() - 1).cid()))
+                    heads.getFirst().cid(),
+                    heads.getLast().cid()))
             .toList();
     return losses.isEmpty() ? Optional.empty() : Optional.of(conflict(losses, true));
   }
@@ -102,9 +102,8 @@ final class LostValues<T> {
           received.add(String.valueOf(lost.get("cid")));
         }
         losses
-            .computeIfAbsent(field, any -> new ArrayList<>())
-            .add(
-                0,
+            .computeIfAbsent(field, _ -> new ArrayList<>())
+            .addFirst(
                 new Loss(
                     field,
                     ValueConverter.ROUNDING.field(field, kind.asStored(), lost.get("value")),
@@ -129,7 +128,7 @@ final class LostValues<T> {
    * of this database, because it may be the merge in which that value has lost.
    */
   private List<Loss> withoutSuperseded(List<Loss> losses) {
-    if (losses.size() == 1 || isCounter(losses.get(0))) {
+    if (losses.size() == 1 || isCounter(losses.getFirst())) {
       return losses;
     }
     try {
@@ -192,14 +191,14 @@ final class LostValues<T> {
   private Optional<Row> ancestor(Loss loss) {
     return ancestors.computeIfAbsent(
         new HashSet<>(List.of(loss.keptCid, loss.lostCid)),
-        any -> {
+        _ -> {
           try {
             List<Commit> common =
                 graph.ancestors(List.of(graph.get(loss.keptCid)), graph.get(loss.lostCid));
             return Optional.of(
                 common.isEmpty()
                     ? new Row(kept.docId(), Map.of())
-                    : graph.state(common.get(0), loader.mapping.name(), kinds));
+                    : graph.state(common.getFirst(), loader.mapping.name(), kinds));
           } catch (IncompleteException unknown) {
             return Optional.empty();
           }
@@ -208,7 +207,7 @@ final class LostValues<T> {
 
   private Conflict<T> conflict(List<Loss> losses, boolean isDeleted) {
     Row lost = kept.with(losses.stream().collect(Collectors.toMap(Loss::field, Loss::value)));
-    List<Row> ancestor = ancestor(losses.get(0)).filter(this::wasSaved).stream().toList();
+    List<Row> ancestor = ancestor(losses.getFirst()).filter(this::wasSaved).stream().toList();
     return new Conflict<>(
         loader.load(store, kept).object(),
         loader.load(store, lost).object(),

@@ -67,7 +67,7 @@ final class MappedCollection<T> extends MappedQuery<T> implements TypedCollectio
 
   @Override
   public T save(T object) {
-    return saveAll(List.of(object)).get(0);
+    return saveAll(List.of(object)).getFirst();
   }
 
   @Override
@@ -93,7 +93,7 @@ final class MappedCollection<T> extends MappedQuery<T> implements TypedCollectio
                     .filter(
                         stored -> new ObjectChange<>(transaction, loader, stored).isStateOf(read))
                     .orElseThrow(() -> new StaleObjectException(name())),
-                any -> changed));
+                _ -> changed));
   }
 
   @Override

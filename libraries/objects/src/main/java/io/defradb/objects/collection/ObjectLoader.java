@@ -130,7 +130,7 @@ final class ObjectLoader<T> {
             unreadable -> {
               throw unreadable;
             })
-        .get(0);
+        .getFirst();
   }
 
   /**

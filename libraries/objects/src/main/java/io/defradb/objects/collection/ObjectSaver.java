@@ -94,7 +94,7 @@ final class ObjectSaver<T> {
         store,
         transaction ->
             isSequential
-                ? drafts.stream().map(it -> write(transaction, List.of(it)).get(0)).toList()
+                ? drafts.stream().map(it -> write(transaction, List.of(it)).getFirst()).toList()
                 : write(transaction, drafts));
   }
 
@@ -111,7 +111,7 @@ final class ObjectSaver<T> {
     if (mapping.ids().size() != 1) {
       return false;
     }
-    MappedField id = mapping.ids().get(0);
+    MappedField id = mapping.ids().getFirst();
     Value given = values.getOrDefault(id.name(), Value.NULL);
     if (id.isGenerated() && isNothing(given)) {
       UUID random = UUID.randomUUID();
@@ -128,7 +128,7 @@ final class ObjectSaver<T> {
   }
 
   private boolean hasIdZero(Draft<T> draft) {
-    return mapping.ids().size() == 1 && draft.value(mapping.ids().get(0).name()).equals(ZERO);
+    return mapping.ids().size() == 1 && draft.value(mapping.ids().getFirst().name()).equals(ZERO);
   }
 
   /** Returns whether a primitive is 0 or false, which must not be written to an unset field. */
@@ -198,7 +198,7 @@ final class ObjectSaver<T> {
                       unreadable);
                 })
             .iterator();
-    return rows.stream().map(row -> row.map(any -> objects.next())).toList();
+    return rows.stream().map(row -> row.map(_ -> objects.next())).toList();
   }
 
   private Map<String, Value> create(DocumentStore store, Draft<T> draft) {
@@ -259,7 +259,7 @@ final class ObjectSaver<T> {
     }
 
     return withRelations(store, List.of(changed), List.of(stored.row().with(changes).values()))
-        .get(0);
+        .getFirst();
   }
 
   private Map<String, Value> changes(

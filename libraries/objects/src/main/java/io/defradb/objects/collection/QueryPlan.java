@@ -58,6 +58,6 @@ record QueryPlan<T>(
   Map<String, ?> filter() {
     List<? extends Map<String, ?>> all =
         conditions.stream().map(Condition::graphql).filter(Objects::nonNull).toList();
-    return all.isEmpty() ? Map.of() : all.size() == 1 ? all.get(0) : Map.of("_and", all);
+    return all.isEmpty() ? Map.of() : all.size() == 1 ? all.getFirst() : Map.of("_and", all);
   }
 }

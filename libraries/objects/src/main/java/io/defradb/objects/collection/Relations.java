@@ -192,7 +192,7 @@ record Relations(
                         .map(row -> target.load(home, row).object()));
       }
       return new ToOne<>(
-          id.size() == 1 ? id.get(0) : id,
+          id.size() == 1 ? id.getFirst() : id,
           docId,
           () ->
               isIncluded

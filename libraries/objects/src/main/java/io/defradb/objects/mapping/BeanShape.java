@@ -80,7 +80,7 @@ record BeanShape(
   /** Returns the properties that annotations exclude from reading. */
   private static Set<String> unread(Class<?> type, ObjectMapper mapper) {
     BeanDescription bean = mapper.getDeserializationConfig().introspect(mapper.constructType(type));
-    var unused = bean.findProperties(); // collects the ignored names
+    var _ = bean.findProperties(); // collects the ignored names
     Set<String> names = new HashSet<>(bean.getIgnoredPropertyNames());
     var listed =
         mapper.getDeserializationConfig().getDefaultPropertyIgnorals(type, bean.getClassInfo());

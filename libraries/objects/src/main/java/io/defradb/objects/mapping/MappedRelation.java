@@ -43,6 +43,6 @@ public record MappedRelation(MappedField property) {
         owner.type(),
         "the relation %s needs one ToOne<%s> in %s; choose among several with @InverseOf, and use a class with two links for many to many"
             .formatted(name(), owner.type().getSimpleName(), related.type().getSimpleName()));
-    return links.get(0);
+    return links.getFirst();
   }
 }

@@ -87,7 +87,7 @@ final class ElementMatch {
         .filter(i -> successors[i] == NONE)
         .forEach(i ->
             key.apply(before.get(i))
-                .ifPresent(it -> free.computeIfAbsent(it, any -> new ArrayDeque<>()).add(i)));
+                .ifPresent(it -> free.computeIfAbsent(it, _ -> new ArrayDeque<>()).add(i)));
     IntStream.range(0, after.size())
         .filter(j -> origins[j] == NONE)
         .forEach(j ->

@@ -188,7 +188,7 @@ public final class UnknownParts {
       arrived.add(object);
       return applyToObject(Map.of(), Map.of(), object.values());
     }
-    Departure origin = origins.get(0);
+    Departure origin = origins.getFirst();
     hasGuessed |=
         origins.size() > 1 && origins.stream().anyMatch(it -> hasUnknown(it.stored(), it.seen()));
     moved.add(origin.seen());

@@ -76,7 +76,7 @@ record DocIdTemplate(String text, DocId docId) {
         request.operation() == Request.Operation.QUERY
             && request.explain() == null
             && request.fields().size() == 1
-            && selectsPlaceholder(request.fields().get(0));
+            && selectsPlaceholder(request.fields().getFirst());
     return isLookup ? request : null;
   }
 

@@ -101,7 +101,7 @@ public record GraphqlExecutor(GraphqlParser graphqlParser, RequestRunner runner)
           "a subscription selects one collection: open one subscription for each");
     }
     if (subscription.fields().isEmpty()
-        || !(subscription.fields().get(0) instanceof Select select)) {
+        || !(subscription.fields().getFirst() instanceof Select select)) {
       throw new DefraException(ErrorCode.INVALID_REQUEST, "a subscription selects a collection");
     }
     Long offset = select.page().offset();

@@ -117,7 +117,7 @@ final class AggregateParser {
           "Name",
           responseName);
     }
-    return named.get(0);
+    return named.getFirst();
   }
 
   private static List<Double> numbers(InputValue vector) {

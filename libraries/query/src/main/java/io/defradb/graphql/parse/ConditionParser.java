@@ -73,7 +73,7 @@ final class ConditionParser {
   }
 
   static Condition all(List<Condition> parts) {
-    return parts.size() == 1 ? parts.get(0) : new Condition.All(parts);
+    return parts.size() == 1 ? parts.getFirst() : new Condition.All(parts);
   }
 
   private static Condition compare(String operator, InputValue operand) {
@@ -126,7 +126,7 @@ final class ConditionParser {
       }
     }
     if (parts.size() == 1) {
-      return parts.get(0);
+      return parts.getFirst();
     }
     var here = new ArrayList<Condition>();
     for (Filter part : parts) {

@@ -56,8 +56,8 @@ final class FilterParser {
       }
     }
     // Keep a written _and as an object of its own, because explanations show filters as written.
-    boolean isAlone = parts.size() == 1 && !(parts.get(0) instanceof Filter.And);
-    return isAlone ? parts.get(0) : new Filter.And(parts);
+    boolean isAlone = parts.size() == 1 && !(parts.getFirst() instanceof Filter.And);
+    return isAlone ? parts.getFirst() : new Filter.And(parts);
   }
 
   /**
@@ -123,7 +123,7 @@ final class FilterParser {
     inputValue
         .members()
         .forEach((name, condition) -> parts.add(alias(collection, name, condition, beside)));
-    return parts.size() == 1 ? parts.get(0) : new Filter.And(parts);
+    return parts.size() == 1 ? parts.getFirst() : new Filter.And(parts);
   }
 
   private Filter alias(

@@ -140,7 +140,7 @@ public final class RequestParser {
       return Request.Explain.SIMPLE;
     }
     String type =
-        arguments.get(0).value() instanceof Literal.EnumValue enumValue ? enumValue.name() : "";
+        arguments.getFirst().value() instanceof Literal.EnumValue enumValue ? enumValue.name() : "";
     return switch (type) {
       case "simple" -> Request.Explain.SIMPLE;
       case "execute" -> Request.Explain.EXECUTE;

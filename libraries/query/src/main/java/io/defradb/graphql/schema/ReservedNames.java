@@ -112,7 +112,8 @@ public final class ReservedNames {
 
   private static void check(CollectionVersion version, CollectionField field) {
     String name = field.name();
-    boolean isOwn = name.equals(CollectionTypes.DOC_ID) && field.equals(version.fields().get(0));
+    boolean isOwn =
+        name.equals(CollectionTypes.DOC_ID) && field.equals(version.fields().getFirst());
     // A view may return an aggregate under its own name, as in the Go node.
     boolean isShown = version.isView() && CollectionTypes.FUNCTIONS.contains(name);
     String reason = isOfGraphql(name) ? KEPT : FIELDS.get(name);

@@ -56,7 +56,7 @@ final class DefaultDirectiveReader {
           "Field",
           field.name());
     }
-    Node.Argument argument = directive.arguments().get(0);
+    Node.Argument argument = directive.arguments().getFirst();
     if (!argument.name().equals(argumentName)) {
       throw mismatch(field.name(), argumentName, argument.name());
     }

@@ -83,7 +83,7 @@ public final class SdlPrinter {
     var sdl = new StringBuilder(name).append(": ").append(kind);
     DocumentIdentity identity = type.identity();
     sdl.append(
-        identity.key().size() == 1 && written(type, identity.key().get(0)).equals(name)
+        identity.key().size() == 1 && written(type, identity.key().getFirst()).equals(name)
             ? " @key"
             : "");
     sdl.append(identity.generated().contains(name) ? " @generated" : "");
@@ -110,7 +110,8 @@ public final class SdlPrinter {
         indexes(
             type,
             it ->
-                it.fields().size() == 1 && written(type, it.fields().get(0).name()).equals(name)));
+                it.fields().size() == 1
+                    && written(type, it.fields().getFirst().name()).equals(name)));
     FieldPolicy policy = type.fieldPolicies().get(name);
     if (policy != null) {
       sdl.append(
@@ -182,7 +183,7 @@ public final class SdlPrinter {
         index.isUnique() ? "unique: true" : "",
         index.fields().size() > 1
             ? includes
-            : index.fields().get(0).isDescending() ? "direction: DESC" : "");
+            : index.fields().getFirst().isDescending() ? "direction: DESC" : "");
   }
 
   /** Returns the name of the relation whose key a stored field is, or else the field's own name. */

@@ -40,7 +40,7 @@ public final class SdlReader {
           ErrorCode.INVALID_SCHEMA,
           "the type to extend is not in this text",
           "Name",
-          types.extensions().get(0).name());
+          types.extensions().getFirst().name());
     }
     return types.added();
   }

@@ -81,7 +81,7 @@ final class FragmentGraph {
       Iterator<String> current = open.element();
       if (!current.hasNext()) {
         open.pop();
-        String left = path.remove(path.size() - 1);
+        String left = path.removeLast();
         places.remove(left);
         done.add(left);
         continue;

@@ -78,7 +78,9 @@ final class OverlappingFields {
     for (Map.Entry<String, List<Node.Field>> group : groups(first.children()).entrySet()) {
       List<Node.Field> other = others.getOrDefault(group.getKey(), List.of());
       String reason =
-          other.isEmpty() ? null : between(group.getValue().get(0), other.get(0), depth + 1);
+          other.isEmpty()
+              ? null
+              : between(group.getValue().getFirst(), other.getFirst(), depth + 1);
       if (reason != null) {
         return "subfields \"" + group.getKey() + "\" conflict because " + reason;
       }

@@ -26,7 +26,7 @@ public final class Suggestions {
     if (near.isEmpty()) {
       return "";
     }
-    String last = near.get(near.size() - 1);
+    String last = near.getLast();
     String list =
         switch (near.size()) {
           case 1 -> last;

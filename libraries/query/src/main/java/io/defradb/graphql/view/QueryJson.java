@@ -38,7 +38,7 @@ final class QueryJson {
 
   /** Serializes the first field of {@code operation}. */
   ObjectNode first(Document.Operation operation) {
-    return node(fieldCollector.spread(operation.children()).get(0));
+    return node(fieldCollector.spread(operation.children()).getFirst());
   }
 
   private ObjectNode node(Node.Field field) {
@@ -129,7 +129,7 @@ final class QueryJson {
     ArrayNode path = JSON.arrayNode();
     Literal inside = item;
     while (inside instanceof Literal.ObjectValue objectValue && !objectValue.members().isEmpty()) {
-      Literal.Member only = objectValue.members().get(0);
+      Literal.Member only = objectValue.members().getFirst();
       path.add(only.name());
       inside = only.value();
     }

@@ -50,7 +50,7 @@ public final class StoredViewQueries implements ViewQueries {
     if (fields.isEmpty()) {
       throw new DefraException(ErrorCode.INVALID_REQUEST, INVALID, "Reason", "No query provided");
     }
-    if (!(fields.get(0) instanceof Select)) {
+    if (!(fields.getFirst() instanceof Select)) {
       throw new DefraException(
           ErrorCode.INVALID_REQUEST,
           INVALID,
@@ -69,7 +69,7 @@ public final class StoredViewQueries implements ViewQueries {
     GraphqlLimits limits = GraphqlLimits.DEFAULT;
     Document document = OperationParser.parse(text, limits.syntax());
     var writer = new QueryJson(Inclusion.collector(document, Map.of(), limits.fieldsMax()));
-    String json = writer.first(document.operations().get(0)).toString();
+    String json = writer.first(document.operations().getFirst()).toString();
     return new CollectionVersion.Source.Query(json, transformJson);
   }
 
@@ -81,7 +81,7 @@ public final class StoredViewQueries implements ViewQueries {
             .orElseThrow(
                 () -> new DefraException(ErrorCode.INVALID_REQUEST, INVALID, "Name", view.name()));
     Request request = parser.parse(QueryText.of(tree(json)), null, Map.of(), catalog).asked();
-    if (request.fields().get(0) instanceof Select select) {
+    if (request.fields().getFirst() instanceof Select select) {
       return select;
     }
     throw new DefraException(ErrorCode.INVALID_REQUEST, INVALID, "Name", view.name());

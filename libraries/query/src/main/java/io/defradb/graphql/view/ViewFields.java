@@ -149,7 +149,7 @@ record ViewFields(Catalog catalog, Consumer<String> errors) {
    */
   private @Nullable FieldKind inputKind(
       CollectionVersion source, Aggregate aggregate, List<Selection> siblings) {
-    Aggregate.Target target = aggregate.targets().get(0);
+    Aggregate.Target target = aggregate.targets().getFirst();
     String field = target.field();
     CollectionVersion rows = rows(source, target);
     for (Selection sibling : siblings) {

@@ -32,7 +32,7 @@ public final class DotProducts {
           "Vector",
           vector.size());
     }
-    boolean isSingle = !numbers.isEmpty() && numbers.get(0) instanceof Value.Float32;
+    boolean isSingle = !numbers.isEmpty() && numbers.getFirst() instanceof Value.Float32;
     return new Value.Float64(
         isSingle ? singleProduct(numbers, vector) : doubleProduct(numbers, vector));
   }

@@ -111,7 +111,7 @@ public final class FieldTests {
       return ValueTest.EVERYTHING;
     }
     if (tests.size() == 1) {
-      return tests.get(0);
+      return tests.getFirst();
     }
     return value -> {
       for (ValueTest test : tests) {

@@ -34,7 +34,7 @@ public final class LikePattern {
 
   /** Returns the text with which all matches begin. */
   public String prefix() {
-    return parts.get(0);
+    return parts.getFirst();
   }
 
   /** Tests a text without backtracking: the first occurrence of a part leaves most for the rest. */

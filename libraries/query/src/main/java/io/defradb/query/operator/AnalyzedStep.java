@@ -109,7 +109,7 @@ final class AnalyzedStep {
 
   private void write(boolean hasTimes, JsonWriter out) {
     if (fallbacks == loops && inputs.size() == 1) { // only the input has really run
-      AnalyzedStep input = inputs.get(0);
+      AnalyzedStep input = inputs.getFirst();
       (fallbackReason.isEmpty() ? input : input.with("indexSkipped", fallbackReason))
           .write(hasTimes, out);
       return;

@@ -26,7 +26,7 @@ final class AnalyzedSteps {
       String names =
           ranges(node).map(AnalyzedSteps::indexName).distinct().collect(Collectors.joining(","));
       return new AnalyzedStep("indexSearch")
-          .on(estimated.get(0))
+          .on(estimated.getFirst())
           .onAnyOf(estimated)
           .with("candidates", names)
           .opaque();
@@ -147,7 +147,7 @@ final class AnalyzedSteps {
     if (range.fields().isEmpty()) {
       return FieldResolver.DOC_ID;
     }
-    CollectionField first = range.collection().fields().get(range.fields().get(0));
+    CollectionField first = range.collection().fields().get(range.fields().getFirst());
     return range.fields().size() == 1 && ValueRange.isLink(first) ? first.name() : "@key";
   }
 }

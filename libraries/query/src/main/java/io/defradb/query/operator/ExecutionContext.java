@@ -226,7 +226,7 @@ public final class ExecutionContext {
 
   CollectionRanges ranges(CollectionVersion collection) {
     return ranges.computeIfAbsent(
-        collection.versionId(), any -> documents.ranges(collection, budget::take));
+        collection.versionId(), _ -> documents.ranges(collection, budget::take));
   }
 
   ReadCosts costs() {

@@ -48,7 +48,7 @@ final class GroupHeadsOperator implements Operator {
 
   GroupHeadsOperator(PlanNode.GroupHeads plan, ExecutionContext executionContext) {
     this.plan = plan;
-    this.order = plan.ranges().get(0);
+    this.order = plan.ranges().getFirst();
     this.executionContext = executionContext;
     this.table = new GroupTable(plan.fallback().keys(), plan.uses(), executionContext);
     this.discardedBefore = executionContext.discarded().total();
@@ -121,7 +121,7 @@ final class GroupHeadsOperator implements Operator {
   }
 
   private GroupTable.Group groupOf(List<Value> prefix, Row member) {
-    return found.computeIfAbsent(prefix, any -> table.of(member, Long.MAX_VALUE));
+    return found.computeIfAbsent(prefix, _ -> table.of(member, Long.MAX_VALUE));
   }
 
   private boolean isWorthIt(long rowsRead) {

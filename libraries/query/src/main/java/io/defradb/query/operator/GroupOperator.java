@@ -96,7 +96,7 @@ final class GroupOperator implements Operator {
       receivers.accept(table.of(row, Long.MAX_VALUE), row);
     }
     if (use.aggregate() != null) {
-      innerGroups.remove(innerGroups.size() - 1).close();
+      innerGroups.removeLast().close();
     }
   }
 

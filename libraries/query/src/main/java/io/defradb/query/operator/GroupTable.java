@@ -89,7 +89,7 @@ final class GroupTable implements AutoCloseable {
 
   private Object key(Row row) {
     if (keys.size() == 1) {
-      return keyValue(keys.get(0), row);
+      return keyValue(keys.getFirst(), row);
     }
     var values = new ArrayList<Value>(keys.size());
     for (Expression key : keys) {

@@ -91,8 +91,9 @@ final class Operators {
     List<ReadCosts.Found> options =
         executionContext.costs().options(node.collection(), node.ranges());
     for (ReadCosts.Found option : options) {
-      boolean isPage = option.ranges().size() == 1 && option.ranges().get(0).docIds().isBounded();
-      DocumentCursor documents = isPage ? option.readers().get(0).byDocId() : null;
+      boolean isPage =
+          option.ranges().size() == 1 && option.ranges().getFirst().docIds().isBounded();
+      DocumentCursor documents = isPage ? option.readers().getFirst().byDocId() : null;
       if (documents == null) {
         documents = executionContext.ranges(node.collection()).union(option.readers());
       }

@@ -91,7 +91,7 @@ final class OrderedRangeOperator implements Operator {
     if (operator.isSlowerThan(otherSize) || !operator.openParts(own.readers())) {
       return skip(plan, executionContext, SkippedRange.SLOWER);
     }
-    executionContext.noteRange(plan.parts().get(0).range());
+    executionContext.noteRange(plan.parts().getFirst().range());
     return operator;
   }
 
@@ -144,7 +144,7 @@ final class OrderedRangeOperator implements Operator {
     while (rest == null && !unread.isEmpty()) {
       Part part = unread.element();
       if (part.sorted.hasNext()) {
-        heads.computeIfAbsent(part.sorted.next(), any -> new ArrayList<>(1)).add(unread.remove());
+        heads.computeIfAbsent(part.sorted.next(), _ -> new ArrayList<>(1)).add(unread.remove());
       } else if (!part.groups.nextGroup()) {
         unread.remove();
       } else if (lookups - matches * LOOKUPS_PER_ROW > wasteMax

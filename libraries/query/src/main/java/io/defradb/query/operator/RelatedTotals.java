@@ -90,7 +90,7 @@ final class RelatedTotals {
   private Optional<Total> of(Expression.Aggregated aggregate) {
     if (aggregate.targets().size() != 1
         || aggregate.valueKind() == FieldKind.DECIMAL
-        || !(aggregate.targets().get(0) instanceof AggregateTarget.Rows target)) {
+        || !(aggregate.targets().getFirst() instanceof AggregateTarget.Rows target)) {
       return Optional.empty();
     }
     RowSelection list =
@@ -146,7 +146,7 @@ final class RelatedTotals {
     long count = 0;
     try (Operator rows = executionContext.operators().open(source, new RootRow())) {
       for (Row row = rows.next(); row != null; row = rows.next()) {
-        Value parent = row.value(shared.get(0).relation.keyIndex());
+        Value parent = row.value(shared.getFirst().relation.keyIndex());
         for (Total total : shared) {
           count += add(total, parent, row) ? 1 : 0;
         }
@@ -170,7 +170,7 @@ final class RelatedTotals {
         .byParent
         .computeIfAbsent(
             parent,
-            any -> {
+            _ -> {
               executionContext.budget().take(TOTAL_BYTES);
               return total.start();
             })

@@ -212,7 +212,7 @@ final class AggregatePlanner {
     AggregateTarget.Elements.Sorting sorting = AggregateTarget.Elements.Sorting.AS_STORED;
     if (!target.order().isEmpty()) {
       sorting =
-          target.order().get(0).isDescending()
+          target.order().getFirst().isDescending()
               ? AggregateTarget.Elements.Sorting.DESCENDING
               : AggregateTarget.Elements.Sorting.ASCENDING;
     }

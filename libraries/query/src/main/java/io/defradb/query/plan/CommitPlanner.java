@@ -99,8 +99,9 @@ final class CommitPlanner {
       List<Order> orders, Map<String, Expression> aliases) {
     var keys = new ArrayList<PlanNode.SortKey>(orders.size());
     for (Order order : orders) {
-      String last = order.path().get(order.path().size() - 1);
-      Expression expression = order.path().get(0).equals(ALIAS) ? aliases.get(last) : value(last);
+      String last = order.path().getLast();
+      Expression expression =
+          order.path().getFirst().equals(ALIAS) ? aliases.get(last) : value(last);
       if (expression == null) {
         throw FieldResolver.notFound(last);
       }

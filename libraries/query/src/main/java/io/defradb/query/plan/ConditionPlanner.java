@@ -85,7 +85,7 @@ final class ConditionPlanner {
                   .toList();
       if (!texts.isEmpty()
           && texts.stream().noneMatch(it -> it.isEmpty() || it.startsWith("bae-"))) {
-        String key = relation.target().identity().key().get(0);
+        String key = relation.target().identity().key().getFirst();
         throw new DefraException(
                 ErrorCode.INVALID_REQUEST,
                 "the field holds DocIDs",

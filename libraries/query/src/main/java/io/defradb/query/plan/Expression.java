@@ -161,7 +161,7 @@ public sealed interface Expression {
 
     @Override
     public FieldKind valueKind() {
-      return targets.isEmpty() ? FieldKind.FLOAT64 : targets.get(0).valueKind();
+      return targets.isEmpty() ? FieldKind.FLOAT64 : targets.getFirst().valueKind();
     }
   }
 

@@ -36,7 +36,7 @@ record FilterSplit(
   }
 
   private static @Nullable Filter joined(List<Filter> parts) {
-    return parts.isEmpty() ? null : parts.size() == 1 ? parts.get(0) : new Filter.And(parts);
+    return parts.isEmpty() ? null : parts.size() == 1 ? parts.getFirst() : new Filter.And(parts);
   }
 
   /** Returns whether the filter names a response name or the members of groups. */

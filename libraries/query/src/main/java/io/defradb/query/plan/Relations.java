@@ -86,7 +86,7 @@ public final class Relations {
   /** Returns an index that starts with the field and has one entry per document. */
   private static @Nullable IndexDescription indexOn(CollectionVersion version, String fieldName) {
     for (IndexDescription index : version.indexes()) {
-      if (index.fields().get(0).name().equals(fieldName)
+      if (index.fields().getFirst().name().equals(fieldName)
           && index.fields().stream().allMatch(field -> hasOneValue(version, field.name()))) {
         return index;
       }

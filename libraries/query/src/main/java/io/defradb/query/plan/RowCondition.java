@@ -76,7 +76,7 @@ public sealed interface RowCondition {
   static RowCondition oneOf(Expression.Field field, List<Value> values) {
     var written =
         values.size() == 1
-            ? new Filter.Condition.Compare("_eq", values.get(0))
+            ? new Filter.Condition.Compare("_eq", values.getFirst())
             : new Filter.Condition.Compare("_in", new Value.Items(values));
     return new OnValue(
         field,

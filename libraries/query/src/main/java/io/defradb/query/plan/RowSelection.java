@@ -31,7 +31,7 @@ public record RowSelection(
       node = sort.source();
     }
     while (node instanceof PlanNode.Filter filter) {
-      conditions.add(0, filter.condition());
+      conditions.addFirst(filter.condition());
       node = filter.source();
     }
     return new RowSelection(node, List.copyOf(conditions), keys, range);

@@ -30,7 +30,7 @@ final class GroupHeadsRule {
     PlanNode best = group;
     int fewest = Integer.MAX_VALUE;
     for (List<ValueRange> ranges : filter.of(scan, FilterRanges.RANGES_MAX)) {
-      List<Integer> fields = ranges.isEmpty() ? List.of() : ranges.get(0).fields();
+      List<Integer> fields = ranges.isEmpty() ? List.of() : ranges.getFirst().fields();
       int length = prefixLength(fields, keyFields(group), uses);
       // Each further field splits a group into several prefixes.
       List<Expression.Field> further =
@@ -60,7 +60,7 @@ final class GroupHeadsRule {
     int length =
         sorted.isEmpty()
             ? keys.stream().mapToInt(fields::indexOf).max().orElse(-1) + 1
-            : fields.indexOf(sorted.get(0));
+            : fields.indexOf(sorted.getFirst());
     return sorted.size() < 2 && length > 0 && fields.subList(0, length).containsAll(keys)
         ? length
         : 0;
@@ -82,7 +82,7 @@ final class GroupHeadsRule {
           && members.range().isAll()
           && Set.of("_min", "_max").contains(aggregate.function())
           && aggregate.targets().size() == 1
-          && ((AggregateTarget.Rows) aggregate.targets().get(0)).value()
+          && ((AggregateTarget.Rows) aggregate.targets().getFirst()).value()
               instanceof Expression.Field field) {
         members = members.extreme(field, aggregate.function().equals("_max"));
       }
@@ -103,7 +103,7 @@ final class GroupHeadsRule {
   /** Returns the stored field by which rows are sorted first, or a negative number. */
   static int firstField(RowSelection rows) {
     return !rows.keys().isEmpty()
-            && rows.keys().get(0).expression() instanceof Expression.Field field
+            && rows.keys().getFirst().expression() instanceof Expression.Field field
         ? field.index()
         : -1;
   }

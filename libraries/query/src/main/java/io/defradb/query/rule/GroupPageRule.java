@@ -21,7 +21,7 @@ final class GroupPageRule {
     if (!(page.input() instanceof PlanNode.Group group)
         || page.range().end() > FilterRanges.RANGES_MAX
         || !areIndependent(group)
-        || !(page.keys().get(0).expression() instanceof Expression.Field key)
+        || !(page.keys().getFirst().expression() instanceof Expression.Field key)
         || !(RowSelection.of(group.source()).input() instanceof PlanNode.Scan scan)) {
       return fallback;
     }
@@ -36,11 +36,11 @@ final class GroupPageRule {
     return filter.of(scan, 1).stream()
         .flatMap(List::stream)
         .filter(it -> it.fields().indexOf(key.index()) == it.equal().size())
-        .filter(any -> !filter.listedFields().contains(key.index()))
+        .filter(_ -> !filter.listedFields().contains(key.index()))
         .max(Comparator.comparingInt((ValueRange it) -> it.equal().size()))
         .<PlanNode>map(it ->
             new PlanNode.GroupPage(
-                it, page.keys().get(0).isDescending(), page.range(), planner, fallback))
+                it, page.keys().getFirst().isDescending(), page.range(), planner, fallback))
         .orElse(fallback);
   }
 

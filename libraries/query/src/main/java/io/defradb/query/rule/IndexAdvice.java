@@ -30,7 +30,7 @@ public final class IndexAdvice {
         return List.of();
       }
       equal.addAll(GroupHeadsRule.keyFields(group));
-      rows = uses.get(0).members();
+      rows = uses.getFirst().members();
     }
     PlanNode.Scan scan = FilterRanges.scanOf(rows.input());
     if (rows.input() instanceof PlanNode.Related related
@@ -45,7 +45,7 @@ public final class IndexAdvice {
     List<RowCondition> parts = Conjunction.parts(rows.condition());
     Set<String> advice = new LinkedHashSet<>();
     for (RowCondition branch :
-        parts.size() == 1 && parts.get(0) instanceof RowCondition.Any any
+        parts.size() == 1 && parts.getFirst() instanceof RowCondition.Any any
             ? any.parts()
             : List.of(rows.condition())) {
       missing(scan.collection(), equal, new FilterRanges(branch), GroupHeadsRule.firstField(rows))

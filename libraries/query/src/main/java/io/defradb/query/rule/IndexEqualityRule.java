@@ -64,7 +64,7 @@ final class IndexEqualityRule implements PlanRule {
 
   private static @Nullable IndexDescription indexOn(PlanNode.Scan scan, String fieldName) {
     for (IndexDescription index : scan.collection().indexes()) {
-      if (index.fields().size() == 1 && index.fields().get(0).name().equals(fieldName)) {
+      if (index.fields().size() == 1 && index.fields().getFirst().name().equals(fieldName)) {
         return index;
       }
     }

@@ -31,14 +31,14 @@ final class IndexOrderRule implements PlanRule {
     }
     List<PlanNode.SortKey> keys = deciding(sort, new FilterRanges(condition).constantFields());
     if (keys.isEmpty()
-        || (isField(keys.get(0), Expression.Field.DOC_ID) && !keys.get(0).isDescending())) {
+        || (isField(keys.getFirst(), Expression.Field.DOC_ID) && !keys.getFirst().isDescending())) {
       return sort.source(); // every leaf with ranges is sorted by DocID
     }
     List<PlanNode.OrderedPart> parts = parts(scan, sort, condition);
     if (parts.isEmpty()) {
       return sort;
     }
-    List<Integer> fields = parts.get(0).range().fields();
+    List<Integer> fields = parts.getFirst().range().fields();
     List<Ranges> alternatives =
         IndexRangeRule.choice(scan, condition, FilterRanges.RANGES_MAX).options().stream()
             .filter(it ->
@@ -68,11 +68,12 @@ final class IndexOrderRule implements PlanRule {
                 .map(it -> ofBranch(scan, sort, it, FilterRanges.RANGES_MAX / any.parts().size()))
                 .takeWhile(it ->
                     !it.isEmpty()
-                        && it.get(0).range().isRestricted()
-                        && (whole.isEmpty() || !it.get(0).range().equals(whole.get(0).range())))
+                        && it.getFirst().range().isRestricted()
+                        && (whole.isEmpty()
+                            || !it.getFirst().range().equals(whole.getFirst().range())))
                 .toList();
         if (branches.size() == any.parts().size()
-            && branches.stream().anyMatch(it -> !it.get(0).descending().isEmpty())) {
+            && branches.stream().anyMatch(it -> !it.getFirst().descending().isEmpty())) {
           return branches.stream().flatMap(List::stream).toList();
         }
       }
@@ -88,7 +89,7 @@ final class IndexOrderRule implements PlanRule {
   private static List<PlanNode.OrderedPart> ofBranch(
       PlanNode.Scan scan, PlanNode.Sort sort, RowCondition condition, int max) {
     List<PlanNode.OrderedPart> ordered = best(scan, sort, condition, max);
-    ValueRange range = ordered.isEmpty() ? null : ordered.get(0).range();
+    ValueRange range = ordered.isEmpty() ? null : ordered.getFirst().range();
     var filter = new FilterRanges(condition);
     int first = GroupHeadsRule.firstField(RowSelection.of(sort));
     boolean isTieIgnored =
@@ -118,7 +119,7 @@ final class IndexOrderRule implements PlanRule {
     var filter = new FilterRanges(condition);
     Function<List<ValueRange>, List<Boolean>> directions =
         ranges -> {
-          ValueRange range = ranges.get(0);
+          ValueRange range = ranges.getFirst();
           Set<Integer> constant = new HashSet<>(filter.constantFields());
           constant.addAll(range.fields().subList(0, range.equal().size()));
           return directions(range, deciding(sort, constant));
@@ -127,7 +128,7 @@ final class IndexOrderRule implements PlanRule {
         filter.of(scan, max).stream()
             .filter(it -> !it.isEmpty() && !directions.apply(it).isEmpty())
             .max(
-                Comparator.comparingInt((List<ValueRange> it) -> it.get(0).equal().size())
+                Comparator.comparingInt((List<ValueRange> it) -> it.getFirst().equal().size())
                     .thenComparingInt(it -> directions.apply(it).size()))
             .orElse(List.of());
     List<Boolean> descending = best.isEmpty() ? List.of() : directions.apply(best);

@@ -40,7 +40,7 @@ final class IndexRangeRule implements PlanRule {
     List<Ranges> options = new ArrayList<>();
     for (List<ValueRange> ranges : new FilterRanges(condition).of(scan, max)) {
       if (ranges.stream().allMatch(ValueRange::isRestricted)) {
-        boolean isPoints = ranges.isEmpty() || ranges.get(0).isWholeKey();
+        boolean isPoints = ranges.isEmpty() || ranges.getFirst().isWholeKey();
         options.add(
             isPoints ? 0 : options.size(),
             new Ranges.Union(ranges.stream().<Ranges>map(Ranges.One::new).toList()));

@@ -19,9 +19,10 @@ final class KeyRule implements PlanRule {
       CollectionVersion collection = scan.collection();
       List<Integer> fields = collection.identity().key().stream().map(collection::indexOf).toList();
       List<ValueRange> ranges = new FilterRanges(filter.condition()).ofOrder(collection, fields, 1);
-      if (ranges.size() == 1 && ranges.get(0).isWholeKey()) {
+      if (ranges.size() == 1 && ranges.getFirst().isWholeKey()) {
         return new PlanNode.Filter(
-            new PlanNode.KeyLookup(collection, ranges.get(0).equalByName()), filter.condition());
+            new PlanNode.KeyLookup(collection, ranges.getFirst().equalByName()),
+            filter.condition());
       }
     }
     return node;

@@ -50,11 +50,15 @@ final class TopRowsRule implements PlanRule {
     if (group.keys().size() != 1 || !(group.source() instanceof PlanNode.OrderedRange members)) {
       return false;
     }
-    Expression key = group.keys().get(0);
+    Expression key = group.keys().getFirst();
     Expression field = key instanceof Expression.BucketStart start ? start.time() : key;
-    PlanNode.SortKey first = sort.keys().get(0);
+    PlanNode.SortKey first = sort.keys().getFirst();
     return (first.expression().equals(key) || first.expression().equals(field))
-        && members.sort().keys().get(0).equals(new PlanNode.SortKey(field, first.isDescending()))
+        && members
+            .sort()
+            .keys()
+            .getFirst()
+            .equals(new PlanNode.SortKey(field, first.isDescending()))
         && !group.hasInnerGroups();
   }
 }

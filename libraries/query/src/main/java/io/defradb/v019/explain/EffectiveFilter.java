@@ -44,7 +44,7 @@ final class EffectiveFilter {
             .anyMatch(
                 leaf -> leaf instanceof Filter.OnField field && isKey(collection, field.name()))
         || select.order().stream()
-            .map(it -> it.path().get(0))
+            .map(it -> it.path().getFirst())
             .anyMatch(it -> relations.find(collection, it).isPresent() || isKey(collection, it))
         || select.selections().stream().anyMatch(it -> isJoined(collection, it));
   }

@@ -208,7 +208,7 @@ final class ExplainContext implements AutoCloseable {
 
   private RootPlan plan(Request.Operation operation, RootField field) {
     var request = new Request(operation, List.of(field), null);
-    return planner.plan(request, transaction.catalog()).get(0);
+    return planner.plan(request, transaction.catalog()).getFirst();
   }
 
   /** Runs a mutation and returns the documents that it has created, updated or deleted. */

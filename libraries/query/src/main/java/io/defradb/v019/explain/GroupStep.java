@@ -117,7 +117,7 @@ final class GroupStep extends UnaryStep {
       }
     }
     groups = byKey.size();
-    firsts = byKey.values().stream().map(group -> group.get(0)).toList();
+    firsts = byKey.values().stream().map(group -> group.getFirst()).toList();
     for (Select member : members) {
       if (member.page().isGiven()) {
         hide(member, of, byKey.values());

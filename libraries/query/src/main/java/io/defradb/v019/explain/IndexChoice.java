@@ -42,11 +42,11 @@ record IndexChoice(
     TreeSet<String> names = fields(scanned == null ? null : filter);
     IndexDescription index =
         collection.indexes().stream()
-            .filter(it -> names.contains(it.fields().get(0).name()))
+            .filter(it -> names.contains(it.fields().getFirst().name()))
             .min(Comparator.comparing(IndexDescription::name))
             .orElse(null);
     if (index == null && !ordering.isEmpty()) {
-      index = on(collection, ordering.get(0).path().get(0));
+      index = on(collection, ordering.getFirst().path().getFirst());
     }
     return new IndexChoice(index, scanned, ordering);
   }
@@ -71,7 +71,7 @@ record IndexChoice(
           inner.add(related.filter());
         }
       }
-      Filter whole = inner.size() == 1 ? inner.get(0) : new Filter.And(inner);
+      Filter whole = inner.size() == 1 ? inner.getFirst() : new Filter.And(inner);
       for (String field : fields(whole)) {
         IndexDescription index = on(target, field);
         if (index != null) {
@@ -80,15 +80,15 @@ record IndexChoice(
       }
     }
     if (order.isEmpty()
-        || order.get(0).path().size() < 2
-        || !name.equals(order.get(0).path().get(0))) {
+        || order.getFirst().path().size() < 2
+        || !name.equals(order.getFirst().path().get(0))) {
       return null;
     }
-    List<String> rest = order.get(0).path().subList(1, order.get(0).path().size());
-    IndexDescription index = on(target, rest.get(0));
+    List<String> rest = order.getFirst().path().subList(1, order.getFirst().path().size());
+    IndexDescription index = on(target, rest.getFirst());
     return index == null
         ? null
-        : new IndexChoice(index, null, List.of(new Order(rest, order.get(0).isDescending())));
+        : new IndexChoice(index, null, List.of(new Order(rest, order.getFirst().isDescending())));
   }
 
   /** Returns the names of the collection's own fields that a filter tests. */
@@ -106,7 +106,7 @@ record IndexChoice(
   /** Returns the first index that starts with the field. */
   static @Nullable IndexDescription on(CollectionVersion collection, String fieldName) {
     return collection.indexes().stream()
-        .filter(index -> index.fields().get(0).name().equals(fieldName))
+        .filter(index -> index.fields().getFirst().name().equals(fieldName))
         .findFirst()
         .orElse(null);
   }

@@ -73,7 +73,7 @@ final class IndexReader {
   Stream<DocId> read(boolean isBackwards, Runnable onEntry) {
     List<ValueTest> tests = new ArrayList<>();
     conditions.forEach(it -> tests.add(it.test()));
-    if (conditions.size() > 1 || !conditions.isEmpty() && conditions.get(0).isRange()) {
+    if (conditions.size() > 1 || !conditions.isEmpty() && conditions.getFirst().isRange()) {
       tests.set(0, ValueTest.EVERYTHING); // the position of an entry decides the first condition
     }
     boolean isManyEntries = conditions.stream().anyMatch(IndexCondition::isManyEntries);
@@ -112,8 +112,8 @@ final class IndexReader {
   /** Returns the values that the first condition lists; empty if it is not a list. */
   private List<Value> listed() {
     return !conditions.isEmpty()
-            && conditions.get(0).operator().equals("_in")
-            && conditions.get(0).operand() instanceof Value.Items items
+            && conditions.getFirst().operator().equals("_in")
+            && conditions.getFirst().operand() instanceof Value.Items items
         ? items.values()
         : List.of();
   }
@@ -126,7 +126,7 @@ final class IndexReader {
     List<List<IndexCondition>> ranges = new ArrayList<>();
     for (Value value : listed()) {
       List<IndexCondition> equal = new ArrayList<>(conditions);
-      equal.set(0, conditions.get(0).equalTo(value));
+      equal.set(0, conditions.getFirst().equalTo(value));
       ranges.add(isWholeKey(equal) ? equal : equal.subList(0, 1));
     }
     return ranges;
@@ -161,7 +161,7 @@ final class IndexReader {
   }
 
   private boolean isInRange(String operator, int order) {
-    int risen = index.fields().get(0).isDescending() ? -order : order;
+    int risen = index.fields().getFirst().isDescending() ? -order : order;
     return switch (operator) {
       case "_gt" -> risen > 0;
       case "_ge" -> risen >= 0;
@@ -197,9 +197,9 @@ final class IndexReader {
     boolean isFoundByValue =
         conditions.stream().noneMatch(IndexCondition::isManyEntries)
             && !conditions.isEmpty()
-            && conditions.get(0).isFoundByValue();
+            && conditions.getFirst().isFoundByValue();
     return isFoundByValue
-        ? reader.byIndex(collection, index, List.of(conditions.get(0).operand()))
+        ? reader.byIndex(collection, index, List.of(conditions.getFirst().operand()))
         : reader.scan(collection, null, false);
   }
 

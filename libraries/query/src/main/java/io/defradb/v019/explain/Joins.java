@@ -63,7 +63,7 @@ final class Joins {
     related(select.filter()).forEach(joins::addFiltered);
     for (Order order : select.order()) {
       if (order.path().size() > 1) {
-        joins.addMissing(order.path().get(0));
+        joins.addMissing(order.path().getFirst());
       }
     }
     joins.addAggregated(select.selections());
@@ -144,7 +144,7 @@ final class Joins {
     TreeSet<String> names = IndexChoice.fields(select.filter());
     for (Order order : select.order()) {
       if (order.path().size() == 1) {
-        names.add(order.path().get(0));
+        names.add(order.path().getFirst());
       }
     }
     for (Selection selection : select.selections()) {

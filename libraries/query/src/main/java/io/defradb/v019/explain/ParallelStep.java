@@ -47,7 +47,7 @@ final class ParallelStep extends Step {
 
   @Override
   @Nullable StoredDocument document() {
-    return rows.get(0).document();
+    return rows.getFirst().document();
   }
 
   @Override

@@ -135,8 +135,8 @@ final class StepBuilder {
     boolean isOrdered = scan.isOrderedByIndex();
     if (joins.size() == 1 && versions.isEmpty()) {
       IndexChoice related =
-          IndexChoice.ofRelated(collection, joins.get(0), filter.joined(), select.order());
-      source = join(joins.get(0), select, scan, scan, related);
+          IndexChoice.ofRelated(collection, joins.getFirst(), filter.joined(), select.order());
+      source = join(joins.getFirst(), select, scan, scan, related);
       isOrdered = related == null ? isOrdered : related.fit() != IndexChoice.Fit.NONE;
     } else if (!joins.isEmpty()) {
       var shared = new SharedScan(scan, joins.size());

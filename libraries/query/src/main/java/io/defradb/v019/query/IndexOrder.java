@@ -110,7 +110,8 @@ final class IndexOrder implements RowOrder {
     var keys = new ArrayList<PlanNode.SortKey>();
     for (Order it : order) {
       keys.add(
-          new PlanNode.SortKey(fieldResolver.of(collection, it.path().get(0)), it.isDescending()));
+          new PlanNode.SortKey(
+              fieldResolver.of(collection, it.path().getFirst()), it.isDescending()));
     }
     keys.addAll(rest);
     return keys;
@@ -135,7 +136,7 @@ final class IndexOrder implements RowOrder {
     return part instanceof Filter.OnField field
             && listed(field.condition()) == null
             && !order.isEmpty()
-            && order.get(0).path().equals(List.of(field.name()))
+            && order.getFirst().path().equals(List.of(field.name()))
         ? ofOrder(collection, order)
         : Optional.empty();
   }
@@ -153,7 +154,8 @@ final class IndexOrder implements RowOrder {
         condition instanceof Condition.Elements elements ? elements.element() : condition;
     return tested instanceof Condition.Compare compare
         && compare.operand() instanceof Value.Items items
-        && (items.values().isEmpty() || (field.path().isEmpty() && items.values().get(0).isNull()));
+        && (items.values().isEmpty()
+            || (field.path().isEmpty() && items.values().getFirst().isNull()));
   }
 
   private Optional<List<PlanNode.SortKey>> ofFilter(
@@ -218,7 +220,7 @@ final class IndexOrder implements RowOrder {
       return Optional.of(
           List.of(new PlanNode.SortKey(new Expression.PositionIn(value, listed), false)));
     }
-    boolean isDescending = index.get().fields().get(0).isDescending();
+    boolean isDescending = index.get().fields().getFirst().isDescending();
     var kind =
         new Expression.JsonLeaf(
             json,
@@ -253,7 +255,7 @@ final class IndexOrder implements RowOrder {
       return Optional.of(
           List.of(new PlanNode.SortKey(new Expression.PositionIn(list, listed), false)));
     }
-    boolean isDescending = index.get().fields().get(0).isDescending();
+    boolean isDescending = index.get().fields().getFirst().isDescending();
     var first =
         new Expression.FirstElement(
             list, FieldTests.of(element, elements.element(), comparisons), isDescending);
@@ -323,9 +325,9 @@ final class IndexOrder implements RowOrder {
   /** Returns the remaining keys of an index that has the given {@code order}; empty if none has. */
   private Optional<List<PlanNode.SortKey>> ofOrder(
       CollectionVersion collection, List<Order> order) {
-    return order.isEmpty() || order.get(0).path().size() != 1
+    return order.isEmpty() || order.getFirst().path().size() != 1
         ? Optional.empty()
-        : scalarIndex(collection, order.get(0).path().get(0))
+        : scalarIndex(collection, order.getFirst().path().getFirst())
             .flatMap(index -> rest(collection, index, order));
   }
 
@@ -366,7 +368,7 @@ final class IndexOrder implements RowOrder {
   /** Returns the first index that starts with the field. */
   private static Optional<IndexDescription> index(CollectionVersion collection, String fieldName) {
     return collection.indexes().stream()
-        .filter(it -> it.fields().get(0).name().equals(fieldName))
+        .filter(it -> it.fields().getFirst().name().equals(fieldName))
         .findFirst();
   }
 

@@ -170,7 +170,7 @@ public final class AdmittedPeers {
         ADMITTED.put(state, id, collections);
       }
     });
-    peers.compute(peer, (any, former) -> collections.isEmpty() ? null : Set.copyOf(collections));
+    peers.compute(peer, (_, former) -> collections.isEmpty() ? null : Set.copyOf(collections));
     isOpen = false;
     onAdmitted.accept(peer::equals);
   }

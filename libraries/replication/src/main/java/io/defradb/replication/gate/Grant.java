@@ -20,8 +20,8 @@ public record Grant(
     boolean isAdmission,
     boolean hasDocuments) {
   public static final Grant NONE =
-      new Grant(Standing.EXCLUDED, any -> false, any -> false, false, false);
-  public static final Grant ALL = new Grant(Standing.FULL, any -> true, any -> true, false, false);
+      new Grant(Standing.EXCLUDED, _ -> false, _ -> false, false, false);
+  public static final Grant ALL = new Grant(Standing.FULL, _ -> true, _ -> true, false, false);
   public static final Grant DOCUMENTS =
       new Grant(Standing.DIRECT, NONE.reads, NONE.writes, false, true);
 

@@ -106,7 +106,7 @@ public final class Inheritance {
   private long lastWritableSeq(CollectionVersion collection, DocId docId) {
     return lastWritable.computeIfAbsent(
         docId,
-        any ->
+        _ ->
             writtenFilter(collection)
                 .map(filter ->
                     view.views

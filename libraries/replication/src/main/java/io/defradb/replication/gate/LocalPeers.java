@@ -26,7 +26,7 @@ public final class LocalPeers implements ConnectionListener {
 
   /** The commits that were accepted from a local peer are still merged after it has left. */
   private static final Grant ABSENT =
-      new Grant(Standing.EXCLUDED, any -> false, any -> true, false, false);
+      new Grant(Standing.EXCLUDED, _ -> false, _ -> true, false, false);
 
   private final Host host;
 
@@ -70,7 +70,7 @@ public final class LocalPeers implements ConnectionListener {
     PeerId peer = connection.remotePeer();
     boolean isLocal = connection.isLocal() || grant(peer).standing() == Standing.FULL;
     synchronized (seen) {
-      seen.compute(peer, (same, any) -> isLocal ? Boolean.TRUE : null);
+      seen.compute(peer, (same, _) -> isLocal ? Boolean.TRUE : null);
     }
     if (!isLocal && connection.isOutbound()) {
       dialLoopback(connection);
@@ -83,13 +83,13 @@ public final class LocalPeers implements ConnectionListener {
    */
   private void dialLoopback(Connection connection) {
     Multiaddr remote = connection.remoteAddress();
-    Multiaddr.Part ip = remote.parts().get(0);
+    Multiaddr.Part ip = remote.parts().getFirst();
     if (ip.protocol() == AddressProtocol.IP4
         && !remote.isRelayed()
         && remote.reach() != AddressReach.LOOPBACK
         && Stream.concat(Stream.of(connection.localAddress()), host.addresses().stream())
-            .anyMatch(own -> own.parts().get(0).equals(ip))) {
-      var unused = host.connect(remote.withIp(new byte[] {127, 0, 0, 1}));
+            .anyMatch(own -> own.parts().getFirst().equals(ip))) {
+      var _ = host.connect(remote.withIp(new byte[] {127, 0, 0, 1}));
     }
   }
 }

@@ -132,7 +132,7 @@ public record NodeAdmissions(
           || above.stream().anyMatch(commit -> commit.author() == null)) {
         return false;
       }
-      String creator = above.get(0).author();
+      String creator = above.getFirst().author();
       return commits
           .findOutsideFilter(
               tip,
@@ -197,7 +197,7 @@ public record NodeAdmissions(
       String author = Objects.requireNonNullElse(signer, "");
       return written.computeIfAbsent(
           List.of(from, collection.versionId(), author),
-          any -> compile(collection, admission.writtenFilter(from, collection, author)));
+          _ -> compile(collection, admission.writtenFilter(from, collection, author)));
     }
 
     /** Returns a filter that no document matches while the author's does not fit the collection. */

@@ -102,7 +102,7 @@ final class PeerReplication implements Replication {
             () -> {
               EventLoop.Timer limit =
                   host.loop().schedule(ANNOUNCEMENT_LIMIT, () -> announced.complete(null));
-              var unused = announced.whenComplete((done, never) -> limit.cancel());
+              var _ = announced.whenComplete((done, never) -> limit.cancel());
               pingAll(host).whenComplete((done, failure) -> announced.complete(null));
             });
     return announced;
@@ -192,7 +192,7 @@ final class PeerReplication implements Replication {
                 ErrorCode.UNAVAILABLE,
                 "the flow of the collection only goes up, and no reachable hub has commits of the document from this node",
                 "DocID",
-                absent.get(0).text());
+                absent.getFirst().text());
           }
         });
   }
@@ -237,7 +237,7 @@ final class PeerReplication implements Replication {
   private CompletionStage<Connection> connected(PeerInfo named) {
     List<Multiaddr> addresses = named.addresses().stream().map(Multiaddr::parse).toList();
     if (named.id().isEmpty() && !addresses.isEmpty()) {
-      return network.host().connect(addresses.get(0));
+      return network.host().connect(addresses.getFirst());
     }
     return network.host().connect(new PeerAddresses(PeerId.parse(named.id()), addresses));
   }
@@ -316,7 +316,7 @@ final class PeerReplication implements Replication {
     }
     return network
         .host()
-        .connect(addresses.get(0))
+        .connect(addresses.getFirst())
         .thenAcceptAsync(
             connection -> action.accept(new PeerAddresses(connection.remotePeer(), addresses)),
             links.workers());

@@ -170,16 +170,16 @@ public final class PeerServices implements AutoCloseable {
    * without peers saves the time and the memory.
    */
   public void warmUpForPeers(Executor thread) {
-    var unused = network.peersExpected().thenRunAsync(network::warmUp, thread);
+    var _ = network.peersExpected().thenRunAsync(network::warmUp, thread);
   }
 
   /** Returns whether only one peer is connected, and batches carry the commits between the two. */
   private boolean hasOnlyReplicatingPeer() {
     List<PeerId> peers = network.host().connectedPeers();
     return peers.size() == 1
-        && (links.receiving.batches.isReceivingFrom(peers.get(0))
-            || links.pushing.replicators.peers().contains(peers.get(0))
-                && links.pushing.target.takesBatches(peers.get(0)));
+        && (links.receiving.batches.isReceivingFrom(peers.getFirst())
+            || links.pushing.replicators.peers().contains(peers.getFirst())
+                && links.pushing.target.takesBatches(peers.getFirst()));
   }
 
   private List<PeerId> peersWithoutHeadExchange() {

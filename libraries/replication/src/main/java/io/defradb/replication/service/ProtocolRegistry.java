@@ -74,7 +74,7 @@ public final class ProtocolRegistry {
     var slots = add(protocol);
     RpcServer.Handler handler =
         (peer, request) -> slots.run(peer, null, caller -> response(server, caller, request));
-    String id = protocol.ids().get(0);
+    String id = protocol.ids().getFirst();
     switch (protocol.transport()) {
       case MESSAGE -> host.handle(protocol.ids(), stream -> respond(server, slots, stream));
       case CALL -> {

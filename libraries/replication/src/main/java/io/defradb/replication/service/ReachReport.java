@@ -117,7 +117,7 @@ final class ReachReport {
     if (isLocal) {
       return "Other machines cannot dial this node, because it listens on this machine only. To"
           + " change that, start it with --p2paddr "
-          + listening.get(0).withIp(new byte[4])
+          + listening.getFirst().withIp(new byte[4])
           + ".";
     }
     return switch (reach.reachability()) {

@@ -106,7 +106,7 @@ public record AcpCommands(TransactionSender sender, Profile profile) {
   private <T> T execute(Cosmos.Typed message, Parser<T> parser, Runnable waiting) {
     try {
       return parser.parseFrom(
-          sender.confirm(sender.send(List.of(message), waiting), waiting).get(0).getValue());
+          sender.confirm(sender.send(List.of(message), waiting), waiting).getFirst().getValue());
     } catch (InvalidProtocolBufferException malformed) {
       throw ChainErrors.implausible("the result of a transaction cannot be read");
     }

@@ -139,7 +139,7 @@ public final class StoreFolder {
       return false;
     }
     Path pointer = directory.resolve(CURRENT);
-    byte[] content = (manifests.get(0) + "\n").getBytes(StandardCharsets.US_ASCII);
+    byte[] content = (manifests.getFirst() + "\n").getBytes(StandardCharsets.US_ASCII);
     try {
       if (Files.exists(pointer) && Arrays.equals(Files.readAllBytes(pointer), content)) {
         return false;

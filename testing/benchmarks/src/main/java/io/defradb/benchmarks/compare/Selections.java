@@ -134,7 +134,7 @@ final class Selections {
       }
     }
     return parts.size() == 1 && chance.oneIn(2)
-        ? parts.get(0)
+        ? parts.getFirst()
         : "[" + String.join(", ", parts) + "]";
   }
 
@@ -175,7 +175,7 @@ final class Selections {
                   : link.isMany() ? body(target, depth + 1, false) : single(target, depth + 1)));
       if (!link.isMany()
           && !type.isView()
-          && (link.isPrimary() || (chance.oneIn(3) && !isNarrowing(parts.get(parts.size() - 1))))
+          && (link.isPrimary() || (chance.oneIn(3) && !isNarrowing(parts.getLast())))
           && chance.oneIn(2)) {
         parts.add(link.name() + "_id");
       }
@@ -319,7 +319,7 @@ final class Selections {
     if (chance.oneIn(2)) {
       parts.add("_group" + members(type, depth + 2));
     }
-    boolean isNarrowing = isNarrowing(parts.get(parts.size() - 1));
+    boolean isNarrowing = isNarrowing(parts.getLast());
     if (chance.oneIn(2) && !isNarrowing) {
       aliases.add("g0");
       parts.add("g0: " + aggregateOf("_group", type));

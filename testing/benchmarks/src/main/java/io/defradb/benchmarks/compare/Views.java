@@ -41,7 +41,7 @@ final class Views {
       types.add(inner);
     }
     String materialized = chance.pick(List.of(" @materialized", " @materialized(if: false)"));
-    types.add(0, new Type(name, fields, links, materialized, true));
+    types.addFirst(new Type(name, fields, links, materialized, true));
     String query =
         source.name()
             + (chance.oneIn(3) ? "(filter: " + filters.simple(source) + ")" : "")
@@ -49,7 +49,7 @@ final class Views {
             + selection
             + "}";
     String sdl =
-        types.get(0).sdl()
+        types.getFirst().sdl()
             + types.stream()
                 .skip(1)
                 .map(it -> it.sdl().replaceFirst("type", "interface"))

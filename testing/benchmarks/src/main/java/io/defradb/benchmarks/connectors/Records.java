@@ -104,7 +104,7 @@ final class Records implements AutoCloseable {
             + sentMicros
             + "}";
     var record = new ProducerRecord<>(topic, bytes("{\"id\":\"" + id + "\"}"), bytes(value));
-    var unused =
+    var _ =
         producer.send(
             record,
             (metadata, failure) -> {

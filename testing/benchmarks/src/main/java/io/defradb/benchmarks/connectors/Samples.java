@@ -41,7 +41,7 @@ final class Samples {
   }
 
   long last() {
-    return samples.get(samples.size() - 1).count();
+    return samples.getLast().count();
   }
 
   boolean isComplete() {
@@ -80,7 +80,7 @@ final class Samples {
   }
 
   private double rate(long above) {
-    Sample first = samples.get(0);
+    Sample first = samples.getFirst();
     for (Sample sample : samples) {
       if (sample.count() > above) {
         first = above == 0 ? first : sample;
@@ -88,7 +88,7 @@ final class Samples {
       }
       first = sample;
     }
-    Sample end = samples.get(samples.size() - 1);
+    Sample end = samples.getLast();
     return (end.count() - first.count()) / ((end.nanos() - first.nanos()) / 1e9);
   }
 }

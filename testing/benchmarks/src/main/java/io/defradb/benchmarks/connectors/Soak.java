@@ -50,7 +50,7 @@ final class Soak {
       seen += events.countNew();
       if (System.nanoTime() >= next) {
         samples.add(meter.sample());
-        out.accept(line(next - began, seen, samples.get(samples.size() - 1)));
+        out.accept(line(next - began, seen, samples.getLast()));
         next += SAMPLED_EVERY.toNanos();
       }
       Thread.sleep(100);

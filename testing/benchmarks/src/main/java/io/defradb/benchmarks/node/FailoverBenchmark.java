@@ -75,14 +75,14 @@ public final class FailoverBenchmark implements Callable<Integer> {
       write(period);
       await("the last write", System.nanoTime());
 
-      hubs.remove(0).kill();
+      hubs.removeFirst().kill();
       long killed = System.nanoTime();
-      long cpu = hubs.get(0).workMicros();
+      long cpu = hubs.getFirst().workMicros();
       write(period);
       await("the kill of a hub", killed);
       System.out.println(
           "The other hub has worked "
-              + (hubs.get(0).workMicros() - cpu) / count
+              + (hubs.getFirst().workMicros() - cpu) / count
               + " µs per device");
 
       syncs.parallelStream().forEach(Sync::close);
@@ -108,7 +108,7 @@ public final class FailoverBenchmark implements Callable<Integer> {
 
   private void createFleet(Path folder) throws IOException, InterruptedException {
     hubs.add(NodeProcess.start(command, folder.resolve("a"), port));
-    try (HttpConnection api = hubs.get(0).connect()) {
+    try (HttpConnection api = hubs.getFirst().connect()) {
       api.request("POST", "/fleet/apply", FLEET.formatted(port + 1, port + 3));
       String token = invite(api, "{\"name\":\"b\",\"role\":\"hub\"}");
       hubs.add(NodeProcess.start(command + " --join " + token, folder.resolve("b"), port + 2));

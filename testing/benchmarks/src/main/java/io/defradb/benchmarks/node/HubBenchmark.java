@@ -94,10 +94,10 @@ public final class HubBenchmark implements Callable<Integer> {
     try {
       startHubs();
       for (int count : documents) {
-        measureJoins(hubs.get(0), count);
+        measureJoins(hubs.getFirst(), count);
       }
       for (int count : deviceCounts) {
-        measureDevices(count, count == deviceCounts.get(0));
+        measureDevices(count, count == deviceCounts.getFirst());
       }
     } finally {
       for (LoadedHub hub : hubs) {
@@ -177,7 +177,7 @@ public final class HubBenchmark implements Callable<Integer> {
     }
     for (String type : flows) {
       if (isCold) {
-        load(type, rates.get(0));
+        load(type, rates.getFirst());
       }
       for (int rate : rates) {
         System.out.printf(
@@ -191,7 +191,7 @@ public final class HubBenchmark implements Callable<Integer> {
     }
     NodeProcess.pause(10_000); // the hub flushes and collects its garbage after a load
 
-    NodeProcess hub = hubs.get(0).process;
+    NodeProcess hub = hubs.getFirst().process;
     long before = hub.workMicros();
     NodeProcess.pause(10_000);
     System.out.printf(
@@ -209,6 +209,6 @@ public final class HubBenchmark implements Callable<Integer> {
     for (FutureTask<String> load : loads) {
       load.get();
     }
-    return loads.get(0).get();
+    return loads.getFirst().get();
   }
 }

@@ -102,7 +102,7 @@ final class LoadedHub implements AutoCloseable {
         });
       }
       if (!isDown && i % Math.max(1, rate * REPORT_SECONDS / devices.size()) == 0) {
-        var unused = device.report();
+        var _ = device.report();
       }
     }
     long asked = System.nanoTime();

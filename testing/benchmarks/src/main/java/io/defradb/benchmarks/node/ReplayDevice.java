@@ -151,7 +151,7 @@ final class ReplayDevice implements AutoCloseable {
             position,
             Duration.ofMinutes(5),
             true);
-    var unused =
+    var _ =
         new PullClient(connection)
             .changes(request)
             .thenAccept(page -> {
@@ -178,7 +178,7 @@ final class ReplayDevice implements AutoCloseable {
           sender.send(connection.remotePeer(), batch, TIMEOUT).stream()
               .map(CompletionStage::toCompletableFuture)
               .toList();
-      var unused =
+      var _ =
           CompletableFuture.allOf(receipts.toArray(CompletableFuture[]::new))
               .whenComplete((done, failure) -> {
                 if (failure == null

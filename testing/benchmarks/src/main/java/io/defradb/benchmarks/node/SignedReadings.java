@@ -95,7 +95,7 @@ final class SignedReadings {
                     "celsius",
                     new Value.Float64(20.5)),
                 DocumentWriter.EncryptionChoice.NONE);
-    Cid head = transaction.commits().tip(collection, docId).orElseThrow().heads().get(0);
+    Cid head = transaction.commits().tip(collection, docId).orElseThrow().heads().getFirst();
     List<Bytes> blocks = new ArrayList<>();
     collect(transaction.commits(), head, blocks);
     return new PushLog(

@@ -102,7 +102,7 @@ public final class StoreBenchmark implements Callable<Integer> {
 
   private void stop() throws IOException {
     while (!nodes.isEmpty()) {
-      nodes.remove(0).stop();
+      nodes.removeFirst().stop();
     }
   }
 

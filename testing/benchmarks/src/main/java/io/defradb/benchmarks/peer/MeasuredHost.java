@@ -42,7 +42,7 @@ final class MeasuredHost implements AutoCloseable {
   /** Listens on an address and returns it with the actual port and the peer ID. */
   String listen(String address) {
     host().bind(List.of(Multiaddr.parse(address)));
-    return host().addresses().get(0) + "/p2p/" + host().id();
+    return host().addresses().getFirst() + "/p2p/" + host().id();
   }
 
   @Override

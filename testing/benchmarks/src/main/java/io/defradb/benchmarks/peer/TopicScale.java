@@ -70,7 +70,7 @@ public final class TopicScale {
   }
 
   private static LocalNode last(List<LocalNode> nodes) {
-    return nodes.get(nodes.size() - 1);
+    return nodes.getLast();
   }
 
   private void measure(String mode) throws Exception {

@@ -22,7 +22,7 @@ final class FolderSizes {
 
   synchronized void sample(int written) {
     samples
-        .computeIfAbsent(written, any -> new LongSummaryStatistics())
+        .computeIfAbsent(written, _ -> new LongSummaryStatistics())
         .accept(bytes(folder.toFile()));
   }
 

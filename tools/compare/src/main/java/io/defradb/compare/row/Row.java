@@ -46,7 +46,7 @@ public record Row(
   }
 
   public String cid() {
-    return commits.get(0);
+    return commits.getFirst();
   }
 
   public Row asEarlier() {

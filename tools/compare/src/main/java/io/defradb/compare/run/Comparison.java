@@ -249,7 +249,8 @@ public final class Comparison {
             "These columns were not compared, because the source sends no such fields: %s."
                 .formatted(String.join(", ", reading.otherColumns())));
       }
-      if (nodes.get(0).settings().filter().isUnchangedSkipped() && !reading.columns().isEmpty()) {
+      if (nodes.getFirst().settings().filter().isUnchangedSkipped()
+          && !reading.columns().isEmpty()) {
         notes.add("No commits were compared, because of skip.messages.without.change.");
       }
       if (collections.stream().anyMatch(PublishedCollection::evicts)) {

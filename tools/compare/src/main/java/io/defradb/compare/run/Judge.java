@@ -54,7 +54,7 @@ final class Judge {
   Judge(String collection, List<SourceNode> nodes, List<String> columns) {
     this.nodes = nodes;
     this.columns = columns;
-    SourceSettings settings = nodes.get(0).collection().settings();
+    SourceSettings settings = nodes.getFirst().collection().settings();
     this.filter = settings.filter();
     this.mayOmitValues = !settings.omissions().of(collection).isEmpty();
     this.hasValueFilter = CollectionFilters.of(filter.matching(), collection).isPresent();
@@ -75,7 +75,7 @@ final class Judge {
 
   private boolean differsAmongGroups(DocumentRows document) {
     return document.expected.stream()
-        .anyMatch(it -> !Arrays.equals(it.values(), document.expected.get(0).values()));
+        .anyMatch(it -> !Arrays.equals(it.values(), document.expected.getFirst().values()));
   }
 
   /**
@@ -264,7 +264,7 @@ final class Judge {
 
   private Decision ofPresent(DocumentRows document, Row row, Answer now) {
     if (!document.expected.isEmpty()) {
-      return stale(row, document.expected.get(0), now);
+      return stale(row, document.expected.getFirst(), now);
     }
     if (hasValueFilter || !filter.hasDocument(document.docId)) {
       return differs(now, Verdict.SURPLUS, "d", "the source's filters exclude the document");
@@ -301,7 +301,7 @@ final class Judge {
           : differs(now, Verdict.STALE, "u", otherCommit(row, heads) + ", and has evicted it");
     }
     if (document.expected.stream().anyMatch(it -> it.commits().equals(heads))) {
-      return stale(row, document.expected.get(0), now); // Its values were read before it went.
+      return stale(row, document.expected.getFirst(), now); // Its values were read before it went.
     }
     return heads.size() == 1 || now.rowSeq() >= now.found().seq()
         ? now.accept(Verdict.EVICTED)
@@ -314,7 +314,7 @@ final class Judge {
       return differs(now, Verdict.SURPLUS, "d", "the node has no such document for the source");
     }
     if (!document.expected.isEmpty()) {
-      return stale(row, document.expected.get(0), now);
+      return stale(row, document.expected.getFirst(), now);
     }
     return now.node().collection().continuesFeed(row.feed())
         ? now.decide(Verdict.UNVERIFIABLE, "the node may have evicted or lost it", true)

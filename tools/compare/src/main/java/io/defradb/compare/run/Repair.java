@@ -81,7 +81,7 @@ public final class Repair {
         if (finding.isRepairable()) {
           docIds
               .computeIfAbsent(
-                  new Recipient(finding.group(), finding.isAbsent()), any -> new ArrayList<>())
+                  new Recipient(finding.group(), finding.isAbsent()), _ -> new ArrayList<>())
               .add(finding.docId());
         }
       }

@@ -39,7 +39,7 @@ public final class Tally {
   }
 
   private void keep(Verdict verdict, Finding finding, int max) {
-    List<Finding> kept = findings.computeIfAbsent(verdict, any -> new ArrayList<>());
+    List<Finding> kept = findings.computeIfAbsent(verdict, _ -> new ArrayList<>());
     if (kept.size() < max) {
       kept.add(finding);
     }

@@ -99,9 +99,7 @@ public record ParquetFolder(
     public List<long[]> hashes(List<Struct> documents) throws IOException {
       Map<Schema, List<Integer>> positionsBySchema = new IdentityHashMap<>();
       for (int i = 0; i < documents.size(); i++) {
-        positionsBySchema
-            .computeIfAbsent(documents.get(i).schema(), any -> new ArrayList<>())
-            .add(i);
+        positionsBySchema.computeIfAbsent(documents.get(i).schema(), _ -> new ArrayList<>()).add(i);
       }
       long[][] all = new long[documents.size()][];
       for (Map.Entry<Schema, List<Integer>> positions : positionsBySchema.entrySet()) {

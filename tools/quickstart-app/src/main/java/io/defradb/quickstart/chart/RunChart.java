@@ -146,7 +146,7 @@ final class RunChart {
   }
 
   private double seconds() {
-    return samples.isEmpty() ? 1 : samples.get(samples.size() - 1).seconds();
+    return samples.isEmpty() ? 1 : samples.getLast().seconds();
   }
 
   /** Returns the next number of the sequence 1, 2, 5, 10, 20, 50 and so on. */

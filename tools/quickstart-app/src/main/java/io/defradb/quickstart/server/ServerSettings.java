@@ -74,12 +74,12 @@ public record ServerSettings(
 
   /** Returns the node to which the sink writes. */
   public LocalNode entry() {
-    return nodes().get(0);
+    return nodes().getFirst();
   }
 
   /** Returns the node that the source reads. */
   public LocalNode exit() {
-    return nodes().get(nodes().size() - 1);
+    return nodes().getLast();
   }
 
   public String nodeUrl() {

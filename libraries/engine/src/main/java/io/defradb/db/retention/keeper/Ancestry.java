@@ -62,7 +62,7 @@ public final class Ancestry {
         commits
             .entry(cid)
             .ifPresent(
-                entry -> bySeq.computeIfAbsent(entry.seq(), any -> new ArrayList<>()).add(cid)));
+                entry -> bySeq.computeIfAbsent(entry.seq(), _ -> new ArrayList<>()).add(cid)));
     long lowest = bySeq.keySet().stream().min(Long::compare).orElse(Long.MAX_VALUE);
     Set<Cid> found = new HashSet<>();
     while (!open.isEmpty() && open.lastKey() >= lowest) {

@@ -109,7 +109,7 @@ final class LogPacker {
       if (group.isEmpty()) {
         return;
       }
-      position = group.get(group.size() - 1).key();
+      position = group.getLast().key();
       if (group.size() > 1) {
         for (Frame frame : group) {
           view.overlay().delete(LogKeys.ENTRIES, LogKeys.seq(frame.key()));
@@ -123,7 +123,7 @@ final class LogPacker {
     }
 
     private long start() {
-      return group.get(0).records().get(0).firstSeq();
+      return group.getFirst().records().getFirst().firstSeq();
     }
   }
 }

@@ -53,9 +53,7 @@ final class Sweep {
     this.documents = documents;
     this.check = check;
     documents.forEach(each ->
-        collectionIds
-            .computeIfAbsent(each.docId(), any -> new HashSet<>())
-            .add(each.collectionId()));
+        collectionIds.computeIfAbsent(each.docId(), _ -> new HashSet<>()).add(each.collectionId()));
   }
 
   /**
@@ -168,7 +166,7 @@ final class Sweep {
     DocumentMarkers markers = transaction.markers().of(document.collectionId(), document.docId());
     return Optional.ofNullable(markers.eviction())
         .filter(marker -> marker.state() == Eviction.State.CLEARING)
-        .map(any -> markers);
+        .map(_ -> markers);
   }
 
   /**

@@ -33,7 +33,9 @@ final class FieldKeyRemoval {
   void remove(LogRecord value) {
     Catalog catalog = transaction.catalog();
     CollectionVersion collection =
-        hasKeys ? catalog.byVersionId(value.entries().get(0).schemaVersionId()).orElse(null) : null;
+        hasKeys
+            ? catalog.byVersionId(value.entries().getFirst().schemaVersionId()).orElse(null)
+            : null;
     if (collection == null
         || value.seq() <= catalog.removedUpTo().getOrDefault(collection.collectionId(), 0L)) {
       return;

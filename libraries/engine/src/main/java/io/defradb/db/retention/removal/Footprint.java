@@ -38,7 +38,8 @@ public record Footprint(long history, long state) {
         state += FIELD_BYTES + counter.data().length() + HEAD_BYTES;
       }
     }
-    return new Footprint(history, record.entries().get(0).op() == LogEntry.Op.CREATE ? state : 0);
+    return new Footprint(
+        history, record.entries().getFirst().op() == LogEntry.Op.CREATE ? state : 0);
   }
 
   public long total() {

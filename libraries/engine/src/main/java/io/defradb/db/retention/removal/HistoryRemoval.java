@@ -66,7 +66,7 @@ public final class HistoryRemoval {
    */
   public List<Long> remove(List<Long> seqs, @Nullable Tip promised, boolean isDelivered) {
     HistoryCut before =
-        Objects.requireNonNullElse(markers.cut(), HistoryCut.beginningAt(seqs.get(0)));
+        Objects.requireNonNullElse(markers.cut(), HistoryCut.beginningAt(seqs.getFirst()));
     Map<String, Long> horizon = new HashMap<>(before.horizon());
     List<Long> kept = new ArrayList<>();
     Set<Cid> below = new HashSet<>(before.first());

@@ -170,7 +170,7 @@ public final class LogRemoval {
     while (!open.isEmpty()) {
       LogRecord record = read(Objects.requireNonNull(open.pollLast()));
       if (record != null) {
-        oldest = record.entries().get(0).cid();
+        oldest = record.entries().getFirst().cid();
         record.entries().forEach(entry -> entry.heads().forEach(parent -> locate(parent, open)));
         open.tailSet(record.seq()).clear();
       }

@@ -144,7 +144,7 @@ public final class Removal {
     }
     commits.removeAll(marker.heads());
     if (commits.isEmpty() && marker.isLasting() && newestFirst.size() > CREATION_COMMITS) {
-      commits.add(Objects.requireNonNull(newestFirst.get(newestFirst.size() - 1).cid()));
+      commits.add(Objects.requireNonNull(newestFirst.getLast().cid()));
     }
     return commits;
   }
@@ -264,8 +264,7 @@ public final class Removal {
     markers.delete(MarkerIndex.HANDOVER);
     deferredFields.forget(DocumentKey.collection(key), docId);
     new VersionEntries(transaction.local(), DocumentKey.collection(key)).forgetFields(docId);
-    new UnseenConflicts(transaction.local())
-        .remove(DocumentKey.collection(key), docId, any -> true);
+    new UnseenConflicts(transaction.local()).remove(DocumentKey.collection(key), docId, _ -> true);
     fieldKeys.remove(collection, docId);
     return record;
   }

@@ -57,7 +57,7 @@ public final class TouchedRanges {
   }
 
   private TouchedRanges add(int id, Span span) {
-    List<Span> all = spans.computeIfAbsent(id, any -> new ArrayList<>());
+    List<Span> all = spans.computeIfAbsent(id, _ -> new ArrayList<>());
     all.add(span);
     all.sort(Comparator.comparingLong(Span::first));
     while (all.size() > 1) {

@@ -157,7 +157,7 @@ final class AddressCheckClient implements DialBackClient {
               .loop()
               .schedule(
                   LIMIT, () -> fail(ErrorCode.PEER_TIMEOUT, "the peer did not check in time"));
-      var unused = response.whenComplete((message, failure) -> timer.cancel());
+      var _ = response.whenComplete((message, failure) -> timer.cancel());
       stream.read(this);
       stream.write(MessageReader.frame(request.encode()));
     }

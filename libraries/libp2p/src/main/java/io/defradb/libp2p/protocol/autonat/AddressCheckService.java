@@ -194,7 +194,7 @@ public final class AddressCheckService {
   }
 
   private static Multiaddr.Part ip(Multiaddr address) {
-    return address.parts().get(0);
+    return address.parts().getFirst();
   }
 
   /** Returns the first address that this host can dial. */

@@ -56,7 +56,7 @@ record AutoNatV1Client(PeerId self, ObservedAddresses observed) implements DialB
   }
 
   private static boolean hasSameIp(Multiaddr one, Multiaddr other) {
-    return one.parts().get(0).equals(other.parts().get(0));
+    return one.parts().getFirst().equals(other.parts().getFirst());
   }
 
   private static void end(Stream stream) {

@@ -120,7 +120,7 @@ public final class DialBackService {
     return !remote.isRelayed()
         && !address.isRelayed()
         && address.reach().compareTo(reachMin) >= 0
-        && address.parts().get(0).equals(remote.parts().get(0))
+        && address.parts().getFirst().equals(remote.parts().getFirst())
         && dialler.host().canDial(address);
   }
 

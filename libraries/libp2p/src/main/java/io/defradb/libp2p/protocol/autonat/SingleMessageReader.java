@@ -41,7 +41,7 @@ final class SingleMessageReader<T> extends MessageReader {
                   reader.failed(
                       new DefraException(ErrorCode.PEER_TIMEOUT, "no AutoNAT message in time"));
                 });
-    var unused = reader.message.whenComplete((done, failure) -> timer.cancel());
+    var _ = reader.message.whenComplete((done, failure) -> timer.cancel());
     stream.read(reader);
     return reader.message;
   }

@@ -94,7 +94,7 @@ final class BlockSearch {
   /** Returns the peers preferred by the waiting fetches. */
   List<PeerId> preferred() {
     if (waiters.size() == 1) {
-      return List.copyOf(waiters.get(0).fetch().group().preferred());
+      return List.copyOf(waiters.getFirst().fetch().group().preferred());
     }
     return waiters.stream()
         .flatMap(waiter -> waiter.fetch().group().preferred().stream())

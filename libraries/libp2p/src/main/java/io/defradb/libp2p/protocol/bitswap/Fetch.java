@@ -49,9 +49,9 @@ record Fetch(Cid cid, Duration limit, Group group, CompletableFuture<Bytes> resu
       if (suppliers.size() < PREFERRED_MAX) {
         suppliers.addIfAbsent(peer);
       }
-      if (preferred.isEmpty() || !preferred.get(0).equals(peer)) {
+      if (preferred.isEmpty() || !preferred.getFirst().equals(peer)) {
         preferred.remove(peer);
-        preferred.add(0, peer);
+        preferred.addFirst(peer);
         if (preferred.size() > PREFERRED_MAX) {
           preferred.remove(PREFERRED_MAX);
         }

@@ -44,7 +44,7 @@ final class FetchQueue {
   boolean add(Fetch fetch) {
     List<PeerId> origin = fetch.group().origin();
     return waiting.tryAcquire(origin)
-        && queues.computeIfAbsent(origin, any -> new ArrayDeque<>()).add(fetch);
+        && queues.computeIfAbsent(origin, _ -> new ArrayDeque<>()).add(fetch);
   }
 
   /** Removes and returns a fetch that may start now, as if by {@link #acquire}, or {@code null}. */

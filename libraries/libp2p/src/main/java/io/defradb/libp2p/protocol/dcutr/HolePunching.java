@@ -275,7 +275,7 @@ public final class HolePunching {
   }
 
   private static boolean isNumeric(Multiaddr address) {
-    AddressProtocol host = address.parts().get(0).protocol();
+    AddressProtocol host = address.parts().getFirst().protocol();
     return host == AddressProtocol.IP4 || host == AddressProtocol.IP6;
   }
 

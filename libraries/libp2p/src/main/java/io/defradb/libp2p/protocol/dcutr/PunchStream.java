@@ -60,7 +60,7 @@ final class PunchStream extends MessageReader {
                       new DefraException(
                           ErrorCode.PEER_TIMEOUT, "the peer did not prepare a direct connection"));
                 });
-    var unused = start.whenComplete((addresses, failure) -> timer.cancel());
+    var _ = start.whenComplete((addresses, failure) -> timer.cancel());
     stream.read(this);
     if (isInitiator) {
       sentNanos = loop().nanoTime();

@@ -24,7 +24,7 @@ final class Backoffs {
   void begin(String topic, PeerId peer, Duration length, long now) {
     Duration bounded = length.compareTo(MAX) < 0 ? length : MAX;
     endsByTopic
-        .computeIfAbsent(topic, any -> new HashMap<>())
+        .computeIfAbsent(topic, _ -> new HashMap<>())
         .merge(peer, now + bounded.toNanos(), (a, b) -> a - b > 0 ? a : b);
   }
 

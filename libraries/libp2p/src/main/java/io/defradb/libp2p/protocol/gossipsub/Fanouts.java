@@ -35,7 +35,7 @@ final class Fanouts {
 
   /** Returns the peers that receive a message of {@code topic} published now. */
   Set<GossipPeer> publishing(String topic, long now) {
-    Fanout fanout = byTopic.computeIfAbsent(topic, any -> new Fanout());
+    Fanout fanout = byTopic.computeIfAbsent(topic, _ -> new Fanout());
     fanout.publishedAt = now;
     fill(topic, fanout);
     return fanout.peers;

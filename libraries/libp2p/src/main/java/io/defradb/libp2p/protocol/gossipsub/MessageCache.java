@@ -73,7 +73,7 @@ final class MessageCache {
         break;
       }
       for (Entry entry : entries) {
-        ids.computeIfAbsent(entry.message.topic(), any -> new ArrayList<>()).add(entry.id);
+        ids.computeIfAbsent(entry.message.topic(), _ -> new ArrayList<>()).add(entry.id);
       }
     }
     return ids;

@@ -47,7 +47,7 @@ final class TopicIndex {
             && bytes.tryAcquire(peer, bytesOf(topic));
     if (hasRoom) {
       peer.topics().add(topic);
-      peersByTopic.computeIfAbsent(topic, any -> new LinkedHashSet<>()).add(peer);
+      peersByTopic.computeIfAbsent(topic, _ -> new LinkedHashSet<>()).add(peer);
     } else {
       onRefused.run();
     }

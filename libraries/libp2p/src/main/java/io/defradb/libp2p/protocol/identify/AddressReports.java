@@ -63,7 +63,7 @@ record AddressReports(Map<Multiaddr, Set<Bytes>> exact, Map<Multiaddr, Set<Bytes
   }
 
   private static void add(Map<Multiaddr, Set<Bytes>> to, Multiaddr address, Bytes observer) {
-    to.computeIfAbsent(address, any -> new HashSet<>()).add(observer);
+    to.computeIfAbsent(address, _ -> new HashSet<>()).add(observer);
   }
 
   /**
@@ -72,7 +72,8 @@ record AddressReports(Map<Multiaddr, Set<Bytes>> exact, Map<Multiaddr, Set<Bytes
    */
   private static boolean isPredictable(Multiaddr own, Multiaddr observed) {
     AddressProtocol last = own.last().protocol();
-    boolean isSameIpVersion = own.parts().get(0).protocol() == observed.parts().get(0).protocol();
+    boolean isSameIpVersion =
+        own.parts().getFirst().protocol() == observed.parts().getFirst().protocol();
     return hasSameProtocols(own, observed)
         || (isSameIpVersion && (last == AddressProtocol.TCP || last == AddressProtocol.QUIC_V1));
   }
@@ -92,7 +93,7 @@ record AddressReports(Map<Multiaddr, Set<Bytes>> exact, Map<Multiaddr, Set<Bytes
 
   private static Multiaddr withIpOf(Multiaddr observed, Multiaddr own) {
     List<Multiaddr.Part> parts = new ArrayList<>(own.parts());
-    parts.set(0, observed.parts().get(0));
+    parts.set(0, observed.parts().getFirst());
     return new Multiaddr(parts);
   }
 

@@ -86,7 +86,7 @@ public final class Identify {
   // Sending.
 
   private void respond(Stream stream) {
-    stream.read(new IdentifyReader(stream, ignored -> {}));
+    stream.read(new IdentifyReader(stream, _ -> {}));
     send(stream);
   }
 
@@ -145,7 +145,7 @@ public final class Identify {
   }
 
   private void push(Stream stream) {
-    stream.read(new IdentifyReader(stream, ignored -> {}));
+    stream.read(new IdentifyReader(stream, _ -> {}));
     send(stream);
     ProgressTimeout.start(stream.connection(), TIMEOUT, stream::reset);
   }

@@ -147,6 +147,6 @@ public final class ObservedAddresses {
   }
 
   private static Multiaddr.Part ip(Multiaddr address) {
-    return address.parts().get(0);
+    return address.parts().getFirst();
   }
 }

@@ -160,7 +160,7 @@ final class KadNetwork implements AutoCloseable {
           if (search.found().isEmpty()) {
             throw new DefraException(ErrorCode.PEER_UNREACHABLE, "routing: not found");
           }
-          return search.found().get(0);
+          return search.found().getFirst();
         });
   }
 

@@ -67,7 +67,7 @@ public final class Kademlia implements PeerRouting, AutoCloseable {
    * number. They forget it after {@link #PROVIDER_TTL}.
    */
   public CompletionStage<Integer> provide(Cid cid) {
-    return onLoop(() -> networks.get(0).provide(cid.multihash())).thenCompose(stage -> stage);
+    return onLoop(() -> networks.getFirst().provide(cid.multihash())).thenCompose(stage -> stage);
   }
 
   /**
@@ -75,7 +75,7 @@ public final class Kademlia implements PeerRouting, AutoCloseable {
    * have left since, and their addresses may be unknown.
    */
   public CompletionStage<List<PeerAddresses>> providers(Cid cid, int max) {
-    return onLoop(() -> networks.get(0).providers(cid.multihash(), max))
+    return onLoop(() -> networks.getFirst().providers(cid.multihash(), max))
         .thenCompose(stage -> stage);
   }
 

@@ -31,7 +31,7 @@ final class RoutingTable {
     if (bits == KadKey.BITS) {
       return false; // this host itself
     }
-    Map<PeerId, KadKey> bucket = buckets.computeIfAbsent(bits, any -> new LinkedHashMap<>());
+    Map<PeerId, KadKey> bucket = buckets.computeIfAbsent(bits, _ -> new LinkedHashMap<>());
     return bucket.size() < bucketMax && bucket.putIfAbsent(peer, key) == null;
   }
 

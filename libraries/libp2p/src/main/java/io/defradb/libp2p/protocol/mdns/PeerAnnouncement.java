@@ -60,7 +60,7 @@ final class PeerAnnouncement {
 
   /** Returns whether the address has an IP and leads to the peer itself. */
   private static boolean isDirect(Multiaddr address) {
-    AddressProtocol first = address.parts().get(0).protocol();
+    AddressProtocol first = address.parts().getFirst().protocol();
     return (first == AddressProtocol.IP4 || first == AddressProtocol.IP6)
         && address.parts().size() > 1
         && !address.has(AddressProtocol.P2P_CIRCUIT);
@@ -78,7 +78,7 @@ final class PeerAnnouncement {
         .limit(ADDRESSES_MAX)
         .flatMap(text -> peer(text).stream())
         .forEach(peer ->
-            found.computeIfAbsent(peer.id(), any -> new ArrayList<>()).addAll(peer.addresses()));
+            found.computeIfAbsent(peer.id(), _ -> new ArrayList<>()).addAll(peer.addresses()));
     return found.entrySet().stream()
         .map(peer -> new PeerAddresses(peer.getKey(), peer.getValue()).toldFrom(sender))
         .filter(peer -> !peer.addresses().isEmpty())

@@ -60,7 +60,7 @@ public final class Ping {
             ? CompletableFuture.completedStage(null)
             : previous.handle((duration, failure) -> null);
     previousEnded
-        .thenCompose(any -> result.isDone() ? result : send(peer))
+        .thenCompose(_ -> result.isDone() ? result : send(peer))
         .whenComplete((duration, failure) -> {
           latestPings.remove(peer, result);
           if (failure == null) {
@@ -127,7 +127,7 @@ public final class Ping {
       loop.run(() -> {
         EventLoop.Timer timer =
             loop.schedule(TIMEOUT, () -> fail(ErrorCode.PEER_TIMEOUT, "ping timed out"));
-        var unused = roundTrip.whenComplete((duration, failure) -> timer.cancel());
+        var _ = roundTrip.whenComplete((duration, failure) -> timer.cancel());
         sentNanos = loop.nanoTime();
         stream.read(this);
         stream.write(payload);

@@ -41,7 +41,7 @@ final class CircuitHandshakeReader implements StreamReader {
             .schedule(
                 limit,
                 () -> reader.refuse(ErrorCode.PEER_TIMEOUT, "no message of the relay protocol"));
-    var unused = reader.message.whenComplete((bytes, cause) -> timer.cancel());
+    var _ = reader.message.whenComplete((bytes, cause) -> timer.cancel());
     stream.read(reader);
     return reader;
   }

@@ -166,7 +166,7 @@ public final class RelayService implements AutoCloseable {
 
   private void ended(PeerId peer, PeerId target) {
     for (PeerId each : List.of(peer, target)) {
-      circuits.computeIfPresent(each, (any, count) -> count == 1 ? null : count - 1);
+      circuits.computeIfPresent(each, (_, count) -> count == 1 ? null : count - 1);
     }
   }
 

@@ -81,7 +81,7 @@ public final class RelayTransport implements Transport {
                 () ->
                     dialled.completeExceptionally(
                         unreachable("the relay did not connect in time")));
-    var unused = dialled.whenComplete((pipe, failure) -> timer.cancel());
+    var _ = dialled.whenComplete((pipe, failure) -> timer.cancel());
     connect(route.relay())
         .thenCompose(RelayTransport::openHop)
         .whenComplete((stream, failure) -> {

@@ -43,10 +43,10 @@ record RelayedAddress(PeerAddresses relay, @Nullable PeerId peer) {
           ? Optional.empty()
           : Optional.of(new RelayedAddress(new PeerAddresses(relay, at), null));
     }
-    boolean isPeer = after.size() == 1 && after.get(0).protocol() == AddressProtocol.P2P;
+    boolean isPeer = after.size() == 1 && after.getFirst().protocol() == AddressProtocol.P2P;
     return isPeer
         ? Optional.of(
-            new RelayedAddress(new PeerAddresses(relay, at), new PeerId(after.get(0).value())))
+            new RelayedAddress(new PeerAddresses(relay, at), new PeerId(after.getFirst().value())))
         : Optional.empty();
   }
 

@@ -41,7 +41,7 @@ record ProxyDialer(HttpProxy proxy, TcpLoops loops, NameLookup names) {
   }
 
   private static String host(Multiaddr tcp) {
-    return tcp.parts().get(0).valueText();
+    return tcp.parts().getFirst().valueText();
   }
 
   /** Connects to a TCP address. {@code bootstrap} has the options of the socket. */
@@ -53,7 +53,7 @@ record ProxyDialer(HttpProxy proxy, TcpLoops loops, NameLookup names) {
           if (found == null) {
             throw failure(proxy + " has an unknown name");
           }
-          return new InetSocketAddress(found.get(0), proxy.port());
+          return new InetSocketAddress(found.getFirst(), proxy.port());
         })
         .thenCompose(address -> tunnel(bootstrap, address, tcp, limit, layer));
   }

@@ -64,7 +64,7 @@ public final class TcpLoops implements AutoCloseable {
    */
   @Override
   public void close() {
-    var unused = sockets.close();
+    var _ = sockets.close();
     var terminated = group.shutdownGracefully(0, END_SECONDS, TimeUnit.SECONDS);
     try {
       // The future would be completed by yet another thread, which must start first.

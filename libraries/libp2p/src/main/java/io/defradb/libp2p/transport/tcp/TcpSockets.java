@@ -142,7 +142,7 @@ public final class TcpSockets {
 
   CompletionStage<Pipe> connect(
       List<InetAddress> addresses, int port, Duration limit, SocketLayer layer) {
-    return connect(addresses, port, any -> null, limit, layer);
+    return connect(addresses, port, _ -> null, limit, layer);
   }
 
   /**

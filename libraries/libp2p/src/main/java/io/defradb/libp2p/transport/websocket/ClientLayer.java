@@ -46,7 +46,7 @@ record ClientLayer(WebSocketAddress target, Optional<SSLContext> tls) implements
     engine.setUseClientMode(true);
     SSLParameters parameters = engine.getSSLParameters();
     parameters.setEndpointIdentificationAlgorithm("HTTPS");
-    AddressProtocol kind = target.tcp().parts().get(0).protocol();
+    AddressProtocol kind = target.tcp().parts().getFirst().protocol();
     boolean isIp = kind == AddressProtocol.IP4 || kind == AddressProtocol.IP6;
     if (!isIp || target.suffix().size() > 2) { // an IP address is no server name (RFC 6066)
       parameters.setServerNames(List.of(new SNIHostName(target.host())));

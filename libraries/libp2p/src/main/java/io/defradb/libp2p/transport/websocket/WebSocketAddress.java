@@ -57,7 +57,7 @@ record WebSocketAddress(Multiaddr tcp, List<Multiaddr.Part> suffix) {
   }
 
   boolean isSecure() {
-    return suffix.get(0).protocol() != AddressProtocol.WS;
+    return suffix.getFirst().protocol() != AddressProtocol.WS;
   }
 
   /** Returns the multiaddr of another socket with the same suffix. */
@@ -76,7 +76,7 @@ record WebSocketAddress(Multiaddr tcp, List<Multiaddr.Part> suffix) {
     return suffix.stream()
         .filter(part -> part.protocol() == AddressProtocol.SNI)
         .findFirst()
-        .orElse(tcp.parts().get(0));
+        .orElse(tcp.parts().getFirst());
   }
 
   int port() {
@@ -91,7 +91,7 @@ record WebSocketAddress(Multiaddr tcp, List<Multiaddr.Part> suffix) {
 
   /** Returns the escaped path, without its first slash. */
   private String path() {
-    Multiaddr.Part last = suffix.get(suffix.size() - 1);
+    Multiaddr.Part last = suffix.getLast();
     return last.protocol() == AddressProtocol.HTTP_PATH
         ? last.valueText().replace("%2F", "/").replace("+", "%20").replaceFirst("^/", "")
         : "";

@@ -84,7 +84,7 @@ public record Checkpoints(PeerId hub, List<String> collectionIds, List<Checkpoin
     if (all.size() <= MAX) {
       return all;
     }
-    long newest = all.get(all.size() - 1).seq();
+    long newest = all.getLast().seq();
     int needless =
         IntStream.range(1, all.size() - 1)
             .boxed()
@@ -117,7 +117,7 @@ public record Checkpoints(PeerId hub, List<String> collectionIds, List<Checkpoin
 
   /** Returns a position at which the other hub has had the commits up to an entry of this log. */
   Optional<Bytes> copy(long seq, Transaction transaction) {
-    Checkpoint newest = all.get(all.size() - 1);
+    Checkpoint newest = all.getLast();
     return LogPosition.seq(newest.own, transaction.log()) >= seq
         ? Optional.of(newest.theirs)
         : Optional.empty();

@@ -93,9 +93,7 @@ final class ListedCollection {
             .filter(docId -> isVisible.test(docId) && matches(docId))
             .flatMap(docId -> transaction.commits().tip(collection, docId).stream())
             .toList(),
-        first.size() < PageBudget.EXAMINATIONS_MAX
-            ? 1
-            : 1 / ChainHeads.shareUpTo(first.get(first.size() - 1)));
+        first.size() < PageBudget.EXAMINATIONS_MAX ? 1 : 1 / ChainHeads.shareUpTo(first.getLast()));
   }
 
   /**

@@ -68,7 +68,7 @@ final class PagePlan {
           progress.merge(
               id,
               new Progress(seq, null),
-              (old, any) -> new Progress(Math.max(old.seq(), seq), old.next()));
+              (old, _) -> new Progress(Math.max(old.seq(), seq), old.next()));
       isMore |= next.next() != null;
     }
     if (isMore && isWaiting && (pause.isZero() || group.delay().compareTo(pause) < 0)) {

@@ -83,7 +83,7 @@ public sealed interface PullRequest {
 
     private static Changes read(ByteSource in) {
       List<Selection> selections =
-          list(in, COLLECTIONS_MAX, any -> new Selection(in.text(), in.text()));
+          list(in, COLLECTIONS_MAX, _ -> new Selection(in.text(), in.text()));
       Bytes position = in.prefixed();
       Duration timeout = Duration.ofMillis(Math.min(in.small(), WAIT_MAX.toMillis()));
       boolean omitsOwn = !in.isAtEnd() && in.octet() == 1;

@@ -104,7 +104,7 @@ final class WaitScan {
     CollectionVersion collection = followed.collection();
     return documents
         .computeIfAbsent(
-            entry.seq(), any -> transaction.documents(Principal.NODE).get(collection, docId, true))
+            entry.seq(), _ -> transaction.documents(Principal.NODE).get(collection, docId, true))
         .map(document ->
             followed.filters().stream()
                 .allMatch(json ->

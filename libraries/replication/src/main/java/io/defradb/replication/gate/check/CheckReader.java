@@ -102,7 +102,7 @@ public final class CheckReader {
         view.sentFilter(collection).isPresent(),
         policy != null
             && policy.keepers().size() == 1
-            && policy.keepers().get(0).endsWith(view.peer().toString()),
+            && policy.keepers().getFirst().endsWith(view.peer().toString()),
         Copy.unmarkedUntil(transaction, collection).map(it -> Copy.ageSeconds(it, now)).orElse(0L),
         inquiry.documents().stream().map(named -> shown.describe(named, transit, now)).toList());
   }

@@ -168,7 +168,7 @@ public final class Copy {
 
   /** Returns whether this node has, or has had, some commits of the document. */
   public Holding holding(List<Cid> commits) {
-    return holding(commits, any -> true, true);
+    return holding(commits, _ -> true, true);
   }
 
   /** Returns the holding of the stored commits that pass a test, and optionally of removed ones. */

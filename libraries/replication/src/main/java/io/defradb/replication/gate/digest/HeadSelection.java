@@ -36,6 +36,6 @@ public record HeadSelection(
 
   /** Selects all documents of a collection. */
   public static HeadSelection all(CollectionVersion collection) {
-    return new HeadSelection(collection, "", any -> true, any -> true);
+    return new HeadSelection(collection, "", _ -> true, _ -> true);
   }
 }

@@ -26,7 +26,7 @@ public final class HeadSet {
 
   /** Returns a set without documents. */
   public static HeadSet empty() {
-    return new HeadSet(new SumIndex(), (range, visitor) -> {}, any -> false);
+    return new HeadSet(new SumIndex(), (range, visitor) -> {}, _ -> false);
   }
 
   public HeadSum sum(DocIdRange range) {
@@ -37,7 +37,7 @@ public final class HeadSet {
   public long countDocuments() {
     HeadSum all = sum(DocIdRange.ALL);
     List<ChainHeads> first = list(DocIdRange.ALL, 1);
-    return all.chains() - (!first.isEmpty() && first.get(0).isCollection() ? 1 : 0);
+    return all.chains() - (!first.isEmpty() && first.getFirst().isCollection() ? 1 : 0);
   }
 
   /**

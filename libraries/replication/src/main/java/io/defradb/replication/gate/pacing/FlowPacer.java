@@ -60,7 +60,7 @@ public final class FlowPacer {
       if (pacing.bytesPerSecond() > 0) {
         groups.add(limited(new Key(peer, id), pacing, catalog));
       } else {
-        unlimited.computeIfAbsent(pacing.priority(), any -> new HashSet<>()).add(id);
+        unlimited.computeIfAbsent(pacing.priority(), _ -> new HashSet<>()).add(id);
         forget(new Key(peer, id));
       }
     }
@@ -77,7 +77,7 @@ public final class FlowPacer {
         .versionsOf(key.collectionId)
         .forEach(version -> collectionIds.put(version.versionId(), key.collectionId));
     long now = nanoTime.getAsLong();
-    FlowRate rate = rates.computeIfAbsent(key, any -> new FlowRate(pacing.bytesPerSecond(), now));
+    FlowRate rate = rates.computeIfAbsent(key, _ -> new FlowRate(pacing.bytesPerSecond(), now));
     Duration delay = rate.delay(pacing.bytesPerSecond(), now);
     return new FlowGroup(Set.of(key.collectionId), pacing.priority(), delay, rate.changesMax());
   }

@@ -229,7 +229,7 @@ public record CommitProblems(
       return;
     }
     List<LogEntry> history = shortHistory(cid);
-    if (!history.isEmpty() && history.get(0).op() == LogEntry.Op.UPDATE) {
+    if (!history.isEmpty() && history.getFirst().op() == LogEntry.Op.UPDATE) {
       problems.add(
           problem(
               Notice.EQUAL_DOCUMENT,
@@ -327,11 +327,11 @@ public record CommitProblems(
     List<LogEntry> history = new ArrayList<>();
     LogEntry entry = transaction.commits().entry(cid).orElse(null);
     while (entry != null && entry.height() <= CREATION_DEPTH && entry.heads().size() <= 1) {
-      history.add(0, entry);
+      history.addFirst(entry);
       if (entry.heads().isEmpty()) {
         return history;
       }
-      entry = transaction.commits().entry(entry.heads().get(0)).orElse(null);
+      entry = transaction.commits().entry(entry.heads().getFirst()).orElse(null);
     }
     return List.of();
   }

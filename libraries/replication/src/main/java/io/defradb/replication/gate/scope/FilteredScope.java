@@ -55,7 +55,7 @@ record FilteredScope(
             .entry(commit)
             .filter(it -> docId.equals(it.docId()) && it.height() <= COMMITS_MAX)
             .isPresent()
-        && transaction.documents(Principal.NODE).asOf(collection, commit, false, any -> {}).stream()
+        && transaction.documents(Principal.NODE).asOf(collection, commit, false, _ -> {}).stream()
             .anyMatch(this::matches);
   }
 

@@ -61,7 +61,7 @@ final class PastDocument {
     PastField field =
         fields.computeIfAbsent(
             name,
-            any ->
+            _ ->
                 new PastField(
                     transaction, collection.fields().get(index), current.value(index), fieldHeads));
     field.rewindBefore(before);
@@ -97,7 +97,7 @@ final class PastDocument {
     if (entry.height() > 3 || entry.heads().size() != 1) {
       return false;
     }
-    LogEntry parent = transaction.commits().entry(entry.heads().get(0)).orElse(null);
+    LogEntry parent = transaction.commits().entry(entry.heads().getFirst()).orElse(null);
     return parent != null
         && parent.txnId() == entry.txnId()
         && KeyedCreation.mayBegin(

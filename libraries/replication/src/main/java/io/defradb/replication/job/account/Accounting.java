@@ -74,7 +74,7 @@ public final class Accounting implements DeliveryProgress {
   private final WithheldWrites withheld =
       new WithheldWrites(peer -> this.onWithheldChanged.accept(peer));
 
-  private volatile Function<Transaction, Optional<Destinations>> source = any -> Optional.empty();
+  private volatile Function<Transaction, Optional<Destinations>> source = _ -> Optional.empty();
   private volatile BooleanSupplier isRevoked = () -> false;
   private volatile Consumer<PeerId> onWithheldChanged = peer -> {};
 
@@ -185,7 +185,7 @@ public final class Accounting implements DeliveryProgress {
       for (PeerId peer : PushProgress.peers(transaction)) {
         Outbound one =
             Outbound.ofReplicators(transaction, List.of(peer), compiler, scopes, examined);
-        Backlog backlog = one.backlogs.get(0);
+        Backlog backlog = one.backlogs.getFirst();
         boolean isPlanned =
             all.destinations.kind() != Destinations.Kind.REPLICATOR
                 && all.destinations.peers().contains(Optional.of(peer));

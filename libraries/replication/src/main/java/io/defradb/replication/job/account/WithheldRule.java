@@ -60,7 +60,7 @@ final class WithheldRule {
                 .orElse(Scope.WHOLE);
     this.syncBacklog =
         destinations.kind() == Destinations.Kind.SYNC && filter != null
-            ? outbound.backlogs.get(0)
+            ? outbound.backlogs.getFirst()
             : null;
     earlier.putAll(marks.delivered());
     earlier.remove(DeliveryMarks.UNFILTERED);
@@ -101,7 +101,7 @@ final class WithheldRule {
     }
     return OwnCommits.isOwn(entry)
         ? reason(docId, entry.seq(), ruleSeq)
-            .filter(any -> new OwnCommits(transaction.commits()).isFirstEntry(entry))
+            .filter(_ -> new OwnCommits(transaction.commits()).isFirstEntry(entry))
         : Optional.empty();
   }
 

@@ -97,7 +97,7 @@ final class WithheldTally {
   }
 
   private Group note(Notice reason, long seq) {
-    Group group = groups.computeIfAbsent(reason, any -> new Group());
+    Group group = groups.computeIfAbsent(reason, _ -> new Group());
     group.firstSeq = Math.min(group.firstSeq, seq);
     group.lastSeq = Math.max(group.lastSeq, seq);
     return group;

@@ -113,7 +113,7 @@ public final class PeerRefusals implements ConnectionListener {
     CompletionStage<Optional<String>> asked =
         names.isEmpty() ? CompletableFuture.completedFuture(Optional.empty()) : ask(peer, names);
     return asked.thenApply(refusal -> {
-      String message = refusal.filter(any -> host.isConnected(peer)).orElse(null);
+      String message = refusal.filter(_ -> host.isConnected(peer)).orElse(null);
       String before = message == null ? refusals.remove(peer) : refusals.put(peer, message);
       if (!Objects.equals(before, message)) {
         refusal.ifPresent(text ->

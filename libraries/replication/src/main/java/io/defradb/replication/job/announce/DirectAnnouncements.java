@@ -101,7 +101,7 @@ record DirectAnnouncements(
   }
 
   private void call(PeerId peer, PushLog log) {
-    var unused = subscribers.call(peer, log); // it pushes the state that the peer may obtain
+    var _ = subscribers.call(peer, log); // it pushes the state that the peer may obtain
   }
 
   private Optional<PushLog> log(CommitReader commits, Change change) {

@@ -92,7 +92,7 @@ record LocalChanges(Set<String> names, long seq) {
         .catalog()
         .activeById(id)
         .filter(collection -> collection.policy() == null && !heads.isEmpty())
-        .flatMap(collection -> PushLog.read(commits::raw, docId, heads.get(0), id, self))
+        .flatMap(collection -> PushLog.read(commits::raw, docId, heads.getFirst(), id, self))
         .map(log -> new Newest(log, heads));
   }
 }

@@ -63,7 +63,7 @@ public record NewPeerNotifier(
           if (log != null
               && (topics.isInformed(peer, subscribed, log.chain())
                   || topics.isInformed(peer, subscribed, log.collectionId()))) {
-            var unused = connectedSubscribers.call(peer, log);
+            var _ = connectedSubscribers.call(peer, log);
           }
         }
       }

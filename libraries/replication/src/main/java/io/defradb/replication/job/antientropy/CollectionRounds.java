@@ -87,7 +87,7 @@ final class CollectionRounds {
     private void start(ExchangedCollection collection) {
       String id = collection.collectionId();
       EventLoop.Timer timer = loop.schedule(SLOW, () -> continueWithout(id));
-      var unused =
+      var _ =
           exchange
               .apply(collection)
               .whenComplete((isFruitless, thrown) ->

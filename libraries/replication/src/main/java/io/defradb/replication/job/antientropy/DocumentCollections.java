@@ -63,7 +63,7 @@ final class DocumentCollections {
     Map<DocId, CollectionVersion> found = find(transaction, docIds);
     Map<String, List<DocId>> stored = new HashMap<>();
     found.forEach((docId, collection) ->
-        stored.computeIfAbsent(collection.collectionId(), any -> new ArrayList<>()).add(docId));
+        stored.computeIfAbsent(collection.collectionId(), _ -> new ArrayList<>()).add(docId));
     List<DocId> absent =
         docIds.stream()
             .filter(id -> !found.containsKey(id) && DocumentKey.uuid(id) != null)

@@ -136,7 +136,7 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
         .thenCompose(found ->
             CompletableFuture.allOf(
                 found.stream()
-                    .map(id -> sets.read(transaction -> all(transaction, id), any -> true))
+                    .map(id -> sets.read(transaction -> all(transaction, id), _ -> true))
                     .map(CompletionStage::toCompletableFuture)
                     .toArray(CompletableFuture[]::new)))
         .thenApply(done -> new Outcome.Repeat(READ_PAUSE));

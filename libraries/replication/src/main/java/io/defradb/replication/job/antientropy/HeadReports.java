@@ -34,8 +34,7 @@ public record HeadReports(HeadSets sets) {
       CollectionVersion collection, List<CollectionDigest> digests) {
     return sets.query(transaction -> hashUnapplied(transaction, collection))
         .thenCompose(hash ->
-            sets.read(
-                any -> HeadSelection.all(collection), heads -> digest(collection, heads, hash)))
+            sets.read(_ -> HeadSelection.all(collection), heads -> digest(collection, heads, hash)))
         .thenApply(digests::add);
   }
 

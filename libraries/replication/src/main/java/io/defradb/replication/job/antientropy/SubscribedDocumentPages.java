@@ -83,7 +83,7 @@ final class SubscribedDocumentPages {
   /** Remembers the last document of a full page; otherwise continues with the next collection. */
   private void endPart(Transaction transaction, List<DocId> page) {
     if (page.size() >= max) {
-      last = page.get(page.size() - 1);
+      last = page.getLast();
       return;
     }
     last = null;

@@ -79,7 +79,7 @@ public final class SubscribedDocumentSync {
   }
 
   private void request(PeerId peer, List<DocId> requested) {
-    var unused =
+    var _ =
         heads
             .request(peer, requested)
             .thenAcceptAsync(
@@ -90,7 +90,7 @@ public final class SubscribedDocumentSync {
   }
 
   private void fetch(PeerId peer, CollectionVersion collection, List<DocumentHeads> documents) {
-    var unused = documentSync.fetch(peer, collection, documents, Principal.ANONYMOUS);
+    var _ = documentSync.fetch(peer, collection, documents, Principal.ANONYMOUS);
   }
 
   /**
@@ -112,7 +112,7 @@ public final class SubscribedDocumentSync {
             collectionId.flatMap(transaction.catalog()::activeById).orElse(null);
         if (collection != null) {
           missing
-              .computeIfAbsent(collection, any -> new ArrayList<>())
+              .computeIfAbsent(collection, _ -> new ArrayList<>())
               .add(DocumentHeads.of(docId, unknown));
         }
       }

@@ -145,14 +145,14 @@ final class CollectionCheck {
   CompletionStage<CheckReport> run() {
     return CheckReader.identity(context.gate().views(), access, id)
         .thenAccept(proven -> identity = proven)
-        .thenCompose(any -> timed(-1, () -> inquire(List.of()))) // measures a round trip
+        .thenCompose(_ -> timed(-1, () -> inquire(List.of()))) // measures a round trip
         .thenAccept(this::notePeer)
-        .thenCompose(any -> context.unapplied().request(peer, id, false))
+        .thenCompose(_ -> context.unapplied().request(peer, id, false))
         .thenCompose(problems -> access.readAs(identity, view -> start(view, problems)))
         .thenCompose(start ->
             examine(List.copyOf(used), start.keepers)
-                .thenCompose(any -> timed(1, () -> compare(start)))
-                .thenApplyAsync(any -> finish(), context.gate().workers()));
+                .thenCompose(_ -> timed(1, () -> compare(start)))
+                .thenApplyAsync(_ -> finish(), context.gate().workers()));
   }
 
   private void notePeer(Inquiry.Response response) {
@@ -190,7 +190,7 @@ final class CollectionCheck {
     Cid since =
         Optional.ofNullable(own.oldestMarked())
             .or(() ->
-                SyncRecords.firstListed(transaction, collection).filter(any -> expected.isFlow()))
+                SyncRecords.firstListed(transaction, collection).filter(_ -> expected.isFlow()))
             .orElse(null);
     return new Start(since, new OtherKeepers(context, collection, peer, own.keepers()));
   }
@@ -218,7 +218,7 @@ final class CollectionCheck {
   private CompletionStage<Void> examineAll(OtherKeepers keepers) {
     return readHeads(heads -> heads.list(DocIdRange.ALL, Inquiry.DOCUMENTS_MAX))
         .thenCompose(all -> examineUnused(all.stream().map(ChainHeads::docId), keepers))
-        .thenAccept(any -> {});
+        .thenAccept(_ -> {});
   }
 
   private CompletionStage<Void> compareRanges(Start start, boolean isOwnOnly) {
@@ -264,7 +264,7 @@ final class CollectionCheck {
         })
         .thenCompose(keepers::confirm)
         .thenAccept(verdicts -> verdicts.forEach(this::count))
-        .thenCompose(any -> examine(docIds.subList(end, docIds.size()), keepers));
+        .thenCompose(_ -> examine(docIds.subList(end, docIds.size()), keepers));
   }
 
   /** Returns the verdicts on the documents that are not equal. */
@@ -366,7 +366,7 @@ final class CollectionCheck {
     }
     return repair
         .run()
-        .thenCompose(any -> judge(verdicts.stream().map(Verdict::docId).toList(), keepers))
+        .thenCompose(_ -> judge(verdicts.stream().map(Verdict::docId).toList(), keepers))
         .thenApplyAsync(
             left -> {
               long repaired = repair.finish(left);

@@ -104,8 +104,7 @@ final class OtherKeepers {
     return context
         .host()
         .connect(keeper)
-        .thenCompose(
-            any -> context.client().inquire(keeper.id(), collection.collectionId(), inquiry))
+        .thenCompose(_ -> context.client().inquire(keeper.id(), collection.collectionId(), inquiry))
         .thenApply(response -> {
           Iterator<Inquiry.State> states = response.states().iterator();
           List<Verdict> revised = new ArrayList<>(verdicts);

@@ -94,7 +94,7 @@ final class OwnDocuments {
     this.isOnlySent = isAuthority && context.rules().flows().onlySends(collection);
     this.keptAgainstDeletion =
         Stream.of(Notice.DELETED_ID, Notice.DELETED_DOCUMENT)
-            .filter(any -> isOnlySent)
+            .filter(_ -> isOnlySent)
             .flatMap(it -> new NoticeStore(transaction).named(it, collection.name()).stream())
             .collect(Collectors.toSet());
     this.expiredSeq =
@@ -149,7 +149,7 @@ final class OwnDocuments {
         docId ->
             (sent.contains(docId) || pulled.contains(docId) || isEvictedOrMovedOut(docId))
                 && isVisible(docId),
-        any -> true);
+        _ -> true);
   }
 
   private boolean isEvictedOrMovedOut(DocId docId) {
@@ -202,7 +202,7 @@ final class OwnDocuments {
         }
       }
     }
-    return oldest == null || !hasMarkers ? null : oldest.heads().get(0);
+    return oldest == null || !hasMarkers ? null : oldest.heads().getFirst();
   }
 
   /** Reads some documents. */

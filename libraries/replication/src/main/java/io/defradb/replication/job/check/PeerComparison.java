@@ -33,9 +33,9 @@ public record PeerComparison(CheckContext context, PeerChecks checks) {
         .thenCompose(collections -> {
           CompletionStage<?> last = CompletableFuture.completedFuture(true);
           for (CollectionVersion collection : collections) {
-            last = last.thenCompose(any -> add(peer, collection, found, max, !names.isEmpty()));
+            last = last.thenCompose(_ -> add(peer, collection, found, max, !names.isEmpty()));
           }
-          return last.thenApply(any -> found);
+          return last.thenApply(_ -> found);
         });
   }
 

@@ -59,7 +59,7 @@ final class Repair {
 
   /** Transfers the commits. Never fails, because the next verdicts show what has arrived. */
   CompletionStage<?> run() {
-    return fetch().thenCompose(any -> offer().handle((done, failure) -> true));
+    return fetch().thenCompose(_ -> offer().handle((done, failure) -> true));
   }
 
   private CompletionStage<?> offer() {

@@ -134,7 +134,7 @@ record JournalFollower(
         .isEmpty()) {
       Predicate<DocId> mayErase =
           node.equals(host.id())
-              ? any -> true
+              ? _ -> true
               : views.of(transaction, node).mayErase(order.collectionId());
       candidates.stream().filter(i -> mayErase.test(order.docIds().get(i))).forEach(allowed::set);
     }

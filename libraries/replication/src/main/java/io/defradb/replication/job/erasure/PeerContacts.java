@@ -41,7 +41,7 @@ final class PeerContacts {
     this.processor = processor;
     this.isRemembered = isRemembered;
     this.tasks =
-        new PeerTasks(scheduler, "Remembering peers", Backoff.LOCAL, any -> true, this::store);
+        new PeerTasks(scheduler, "Remembering peers", Backoff.LOCAL, _ -> true, this::store);
   }
 
   /** Ends the contacts that were open when the node stopped. Call it before the host listens. */

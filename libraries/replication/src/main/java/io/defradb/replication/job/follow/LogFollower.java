@@ -112,7 +112,7 @@ public final class LogFollower {
     isWoken = false;
     isCaughtUp = false;
     if (isRetry) {
-      scope.after(listener.updateTypes(), any -> retry());
+      scope.after(listener.updateTypes(), _ -> retry());
     } else {
       request(mayWait, false);
     }
@@ -139,7 +139,7 @@ public final class LogFollower {
           client.heads(collection.collectionId(), incoming.failedDocuments(collection)),
           current -> {
             incoming.update(collection, current);
-            scope.after(incoming.retry(collection), any -> retry(collections));
+            scope.after(incoming.retry(collection), _ -> retry(collections));
           });
     } else {
       retries.backOff();
@@ -223,7 +223,7 @@ public final class LogFollower {
       if (page.start() == PullPage.Start.RESUMED || hasTypes) {
         fetch(page);
       } else {
-        scope.after(listener.updateTypes(), any -> fetch(page));
+        scope.after(listener.updateTypes(), _ -> fetch(page));
       }
     }
 
@@ -272,14 +272,14 @@ public final class LogFollower {
           heads ->
               scope.after(
                   incoming.fetch(collection, heads.offered()),
-                  any -> refresh(page, index, documents)));
+                  _ -> refresh(page, index, documents)));
     }
 
     private void fetchListed(PullPage page, int index) {
       CollectionVersion collection = collections.get(index).version();
       scope.after(
           incoming.fetch(collection, wanted(collection, page.parts().get(index))),
-          any -> fetchFrom(page, index + 1));
+          _ -> fetchFrom(page, index + 1));
     }
 
     private List<ChainHeads> wanted(CollectionVersion collection, PullPage.Part part) {

@@ -66,7 +66,7 @@ public final class PendingCommitSearch {
   public void search() {
     List<PendingCommit> next =
         merges.pending().list(PendingCommit.Reason.BLOCKS, last, COMMITS_MAX);
-    last = next.size() < COMMITS_MAX ? null : next.get(next.size() - 1);
+    last = next.size() < COMMITS_MAX ? null : next.getLast();
     for (PendingCommit commit : next) {
       if (!commit.since().plus(PATIENCE).isAfter(clock.instant())) {
         chain(commit).forEach(this::connectProviders);
@@ -108,7 +108,7 @@ public final class PendingCommitSearch {
   }
 
   private void connectProviders(Cid cid) {
-    var unused =
+    var _ =
         providers.providers(cid, PROVIDERS_MAX).thenAccept(found -> found.forEach(host::connect));
   }
 }

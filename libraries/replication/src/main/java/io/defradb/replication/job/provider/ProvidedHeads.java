@@ -91,7 +91,7 @@ public final class ProvidedHeads {
         due.subList(0, Math.min(due.size(), ANNOUNCED_MAX))) {
       Cid head = next.getValue().cid;
       next.setValue(new ProvidedHead(head, now));
-      var unused =
+      var _ =
           providers
               .provide(head)
               .whenComplete((peers, failure) -> {

@@ -49,7 +49,7 @@ public final class TopicPeers {
     for (String topic : due) {
       searched.put(topic, now);
       Cid key = Cid.of(Cid.RAW, Bytes.utf8(topic).unsafeArray());
-      var unused =
+      var _ =
           providers
               .provide(key)
               .whenComplete((informed, failure) -> {

@@ -72,7 +72,7 @@ public final class Reconcilers implements ConnectionListener {
   private Reconciler use(PeerId peer) {
     return used.computeIfAbsent(
         peer,
-        any ->
+        _ ->
             Objects.requireNonNullElseGet(
                 unused.remove(peer), () -> new Reconciler(scheduler, timing)));
   }

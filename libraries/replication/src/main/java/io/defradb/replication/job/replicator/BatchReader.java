@@ -217,7 +217,7 @@ final class BatchReader {
                   reader,
                   docId,
                   transaction,
-                  any -> false,
+                  _ -> false,
                   (all, shared) -> shared.stream().filter(head -> !known.contains(head)).toList(),
                   below -> !known.contains(below)));
         } else {
@@ -330,7 +330,7 @@ final class BatchReader {
       if (selection.selectsReturned(docId)) {
         items.add(
             changedDocument(
-                reader, docId, transaction, isUnchecked, (all, shared) -> shared, any -> false));
+                reader, docId, transaction, isUnchecked, (all, shared) -> shared, _ -> false));
       }
     }
     return items;

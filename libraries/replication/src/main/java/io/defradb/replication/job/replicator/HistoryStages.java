@@ -77,7 +77,7 @@ record HistoryStages(List<Segment> segments, long height) {
   private static @Nullable Cid parent(Optional<Block> commit) {
     return commit
         .filter(block -> block.heads().size() == 1)
-        .map(block -> block.heads().get(0))
+        .map(block -> block.heads().getFirst())
         .orElse(null);
   }
 }

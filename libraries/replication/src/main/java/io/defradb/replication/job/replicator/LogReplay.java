@@ -83,7 +83,7 @@ final class LogReplay {
         && log.oldestSeq() == 1
         && LongStream.rangeClosed(1, SAMPLES)
                 .mapToObj(i -> log.record(newest * i / SAMPLES))
-                .flatMap(record -> record.map(it -> it.entries().get(0)).stream())
+                .flatMap(record -> record.map(it -> it.entries().getFirst()).stream())
                 .filter(entry -> isPushedCreation(entry, state, transaction))
                 .count()
             >= CREATIONS_MIN;

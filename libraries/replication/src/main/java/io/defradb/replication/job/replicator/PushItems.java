@@ -65,7 +65,7 @@ final class PushItems {
     List<PushItem.Stage> stages = new ArrayList<>();
     long height = 0;
     for (Cid head : heads) {
-      var history = HistoryStages.below(commits, head, isFull() ? any -> false : isLacking);
+      var history = HistoryStages.below(commits, head, isFull() ? _ -> false : isLacking);
       bytes += (long) STAGE_BYTES * history.segments().size();
       for (HistoryStages.Segment segment : history.segments()) {
         PushLog.read(commits::raw, docId, segment.newest(), collectionId, self)

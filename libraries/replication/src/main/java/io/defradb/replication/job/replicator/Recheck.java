@@ -64,7 +64,7 @@ final class Recheck {
     if (names.isEmpty()) {
       return Answer.NOTHING.now();
     }
-    last = names.get(names.size() - 1);
+    last = names.getLast();
     return reader.identify(scheduler).thenCompose(known -> push(names));
   }
 

@@ -58,7 +58,9 @@ final class ReplicatorProblems {
     this.store = store;
     this.log = new ProblemLog(MESSAGE, nanoTime);
     this.listed = store.read(PeerEntries.PROBLEMS);
-    store.read(PeerEntries.LOST_WRITES).forEach((docId, it) -> lostWrites.put(docId, it.get(0)));
+    store
+        .read(PeerEntries.LOST_WRITES)
+        .forEach((docId, it) -> lostWrites.put(docId, it.getFirst()));
   }
 
   /** Returns the listed problems, with warnings last. */
@@ -215,7 +217,7 @@ final class ReplicatorProblems {
       for (PushItem item : items) {
         List<Problem> own = new ArrayList<>();
         for (Problem problem : result.problems().getOrDefault(item.name(), List.of())) {
-          PushLog head = item.logs().get(0);
+          PushLog head = item.logs().getFirst();
           own(problem, head.collectionId(), head.docId(), transaction).ifPresent(own::add);
         }
         found.put(item.name(), own.stream().distinct().toList());

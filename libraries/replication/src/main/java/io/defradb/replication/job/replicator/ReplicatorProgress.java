@@ -77,7 +77,7 @@ final class ReplicatorProgress implements RetryQueue {
     List<Problem> all = new ArrayList<>(problems.list());
     synchronized (this) {
       if (connectionProblem != null) {
-        all.add(0, connectionProblem);
+        all.addFirst(connectionProblem);
       }
     }
     return all;

@@ -238,7 +238,7 @@ final class ReplicatorTask {
     CompletableFuture<BatchDelivery.Result> result = delivery.start(window.ended());
     window.add(new PushWindow.Flight(batch, delivery, result, now));
     EventLoop.Timer slow = scheduler.loop().schedule(SLOW, () -> leaveSlowPushes(delivery));
-    var unused =
+    var _ =
         result.thenRun(() -> {
           slow.cancel();
           wake();

@@ -202,7 +202,7 @@ public final class Replicators implements ConnectionListener, AutoCloseable {
             "Name",
             name);
       }
-      var unused = filterCompiler.compile(collection, filter, transaction.catalog());
+      var _ = filterCompiler.compile(collection, filter, transaction.catalog());
       checked.put(collection.collectionId(), filter);
     });
     return checked;
@@ -252,7 +252,7 @@ public final class Replicators implements ConnectionListener, AutoCloseable {
             known ->
                 known == null || known.collectionIds().stream().noneMatch(isRemoved)
                     ? known
-                    : ReplicatorChanges.without(known, isRemoved, any -> false));
+                    : ReplicatorChanges.without(known, isRemoved, _ -> false));
     use(peer, left);
   }
 
@@ -458,7 +458,7 @@ public final class Replicators implements ConnectionListener, AutoCloseable {
       failure = withholding(peer, state);
     }
     if (failure == null && task != null) {
-      failure = problems.isEmpty() ? task.progress().lastFailure() : problems.get(0).text();
+      failure = problems.isEmpty() ? task.progress().lastFailure() : problems.getFirst().text();
     }
     return new PeerStatus(
         peer.toString(),

@@ -162,7 +162,7 @@ final class RetryTask {
       if (names.isEmpty()) { // the rest of the pass is no longer pending
         names = retryQueue.pending("", PER_ROUND);
       }
-      last = names.isEmpty() ? "" : names.get(names.size() - 1);
+      last = names.isEmpty() ? "" : names.getLast();
       return new Round(names, now, false);
     }
   }
@@ -230,7 +230,7 @@ final class RetryTask {
   private static String lastTried(Round round, BatchDelivery.Result result) {
     return round.names().stream()
         .takeWhile(name -> !result.unfinished().contains(name))
-        .reduce(round.names().get(0), (earlier, later) -> later);
+        .reduce(round.names().getFirst(), (earlier, later) -> later);
   }
 
   private Outcome continueAfter(Duration pause) {

@@ -148,11 +148,11 @@ public final class SubscriberPusher implements ConnectionListener, AutoCloseable
       }
       List<PendingPush> noted = new ArrayList<>();
       retryTask.addFailed(Set.of(name), () -> noted.add(note(name, added)));
-      return noted.get(0).acknowledged;
+      return noted.getFirst().acknowledged;
     }
 
     private synchronized PendingPush note(String name, PendingPush added) {
-      return pushes.computeIfAbsent(name, any -> added);
+      return pushes.computeIfAbsent(name, _ -> added);
     }
 
     synchronized @Nullable PendingPush remove(String name) {
@@ -205,7 +205,7 @@ public final class SubscriberPusher implements ConnectionListener, AutoCloseable
     }
 
     private void removeUnlessSubscribed(String name, String collectionId) {
-      var unused =
+      var _ =
           peerSubscriptions
               .subscriptions(peer, List.of(name, collectionId)) // equal for a collection itself
               .thenAccept(found -> {

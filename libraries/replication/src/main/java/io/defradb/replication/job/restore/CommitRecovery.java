@@ -163,7 +163,7 @@ public final class CommitRecovery implements ConnectionListener {
 
   private TargetRecovery target(PeerId peer) {
     return targets.computeIfAbsent(
-        peer, any -> new TargetRecovery(node, peer, signedHeads.new Search(peer, startSeq)));
+        peer, _ -> new TargetRecovery(node, peer, signedHeads.new Search(peer, startSeq)));
   }
 
   /** Returns whether this node has stored a position in a list of a predecessor's commits. */

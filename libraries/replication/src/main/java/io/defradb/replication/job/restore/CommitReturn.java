@@ -144,7 +144,7 @@ public record CommitReturn(
               "the document would have no owner and be public. Let its owner fetch it with POST"
                   + " /p2p/documents/fetch");
         } else {
-          lost.computeIfAbsent(collection, any -> new ArrayList<>()).add(commit);
+          lost.computeIfAbsent(collection, _ -> new ArrayList<>()).add(commit);
         }
       }
     }

@@ -91,7 +91,7 @@ record DisplacedWrites(
             .filter(head -> commits.entry(head).filter(this::hasReturned).isEmpty())
             .toList();
     return heads.size() > 1 && others.size() == 1
-        ? Optional.of(others.get(0))
+        ? Optional.of(others.getFirst())
             .filter(head -> commits.entry(head).filter(this::isLocal).isPresent())
         : Optional.empty();
   }

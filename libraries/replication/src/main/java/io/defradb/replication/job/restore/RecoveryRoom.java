@@ -195,7 +195,7 @@ final class RecoveryRoom {
     return transaction
         .catalog()
         .activeById(commit.collectionId())
-        .filter(any -> transaction.commits().entry(commit.cid()).isEmpty());
+        .filter(_ -> transaction.commits().entry(commit.cid()).isEmpty());
   }
 
   private static boolean mayBeLeftOut(

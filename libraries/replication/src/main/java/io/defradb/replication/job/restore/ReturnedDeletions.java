@@ -118,7 +118,7 @@ final class ReturnedDeletions {
     var own = new OwnCommits(transaction.commits());
     List<Cid> heads = List.of(deletion.cid());
     List<DocId> document = List.of(new DocId(deletion.document()));
-    if (!own.hasAny(heads, copySeq, any -> true)) {
+    if (!own.hasAny(heads, copySeq, _ -> true)) {
       REASONS.forEach(reason -> account.resolve(reason, deletion.collection(), document));
     } else if (isFrom(peer, deletion, transaction)) {
       boolean isNew = isCreatedAgain(transaction, deletion.cid());

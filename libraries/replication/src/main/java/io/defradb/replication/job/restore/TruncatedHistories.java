@@ -252,8 +252,7 @@ public final class TruncatedHistories {
         LogBatch.read(transaction, position).entries().stream()
             .filter(it -> it.seq() <= pushed)
             .toList();
-    var batch =
-        new LogBatch(entries, entries.isEmpty() ? position : entries.get(entries.size() - 1).seq());
+    var batch = new LogBatch(entries, entries.isEmpty() ? position : entries.getLast().seq());
     var account = new NoticeStore(transaction);
     List<CollectionVersion> collections = truncated(transaction);
     for (LogEntry entry : batch.entries()) {
@@ -263,7 +262,7 @@ public final class TruncatedHistories {
             .filter(
                 it -> collections.contains(it) && transaction.commits().tip(it, docId).isPresent())
             .filter(it -> !account.isShown(Notice.DELETED_ID, it.name(), docId))
-            .ifPresent(it -> created.computeIfAbsent(it, any -> new ArrayList<>()).add(docId));
+            .ifPresent(it -> created.computeIfAbsent(it, _ -> new ArrayList<>()).add(docId));
       }
     }
     return batch;

@@ -76,7 +76,7 @@ public record DocumentReturns(
           .map(peer -> new PeerAddresses(peer, List.of()))
           .toList();
     }
-    return host.isConnected(keepers.get(0).id())
+    return host.isConnected(keepers.getFirst().id())
         ? keepers
         : keepers.stream()
             .map(it -> it.and(new PeerAddresses(it.id(), host.peers().addresses(it.id()))))
@@ -244,7 +244,7 @@ public record DocumentReturns(
                       ? "its last state is lost, or is with the hubs of a former group. Repeat the request for an older state, or create it again"
                       : errors.isEmpty() ? "no peer is connected" : explain(collection, errors)),
               "DocID",
-              lost.isEmpty() ? evicted.get(0).docId() : lost.get(0).text()));
+              lost.isEmpty() ? evicted.getFirst().docId() : lost.getFirst().text()));
     }
     return host.connect(sources.get(0))
         .thenComposeAsync(

@@ -170,8 +170,8 @@ public record FetchFilter(
     return ages(peer, collection, List.of(commit))
         .thenAcceptAsync(
             ages -> {
-              if (ages.get(0) > 0) {
-                returns.retention().capacity().forgetUntil(collection, now - ages.get(0));
+              if (ages.getFirst() > 0) {
+                returns.retention().capacity().forgetUntil(collection, now - ages.getFirst());
               }
             },
             returns.workers());

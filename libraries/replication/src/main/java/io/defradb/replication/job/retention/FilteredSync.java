@@ -149,7 +149,7 @@ public final class FilteredSync {
                 .changes(new PullRequest.Changes(selections, position, Duration.ZERO)))
         .thenComposeAsync(
             page -> {
-              PullPage.Part part = page.parts().get(0);
+              PullPage.Part part = page.parts().getFirst();
               if (!part.error().isEmpty()) {
                 throw new DefraException(ErrorCode.UNAVAILABLE, part.error());
               }
@@ -218,7 +218,7 @@ public final class FilteredSync {
     for (List<ChainHeads> part : byEviction.values()) {
       done =
           done.thenComposeAsync(
-                  any -> returns.fetchListed(collection, part, source), returns.workers())
+                  _ -> returns.fetchListed(collection, part, source), returns.workers())
               .exceptionally(this::noteIncomplete);
     }
     return done;

@@ -139,7 +139,7 @@ public final class KeeperAudit implements ConnectionListener {
       } else if (areOthersNeeded) {
         isUncovered |=
             coveredAbsences
-                .computeIfAbsent(keeper.id(), any -> ConcurrentHashMap.newKeySet())
+                .computeIfAbsent(keeper.id(), _ -> ConcurrentHashMap.newKeySet())
                 .add(id);
       }
     }
@@ -206,7 +206,7 @@ public final class KeeperAudit implements ConnectionListener {
     var client = new KeeperClient(host);
     for (PeerId peer : host.connectedPeers()) {
       if (host.peers().protocols(peer).contains(KeeperRequest.PROTOCOL)) {
-        var unused = client.send(new PeerAddresses(peer, List.of()), new KeeperRequest.Notice());
+        var _ = client.send(new PeerAddresses(peer, List.of()), new KeeperRequest.Notice());
         onRemoval.accept(peer);
       }
     }
@@ -285,7 +285,7 @@ public final class KeeperAudit implements ConnectionListener {
             .toList();
     if (new Forgotten(transaction, collection).has(Forgotten.Cause.EXPIRY)) {
       for (PeerAddresses keeper : absent) {
-        var unused = host.connect(keeper);
+        var _ = host.connect(keeper);
       }
     }
     return !absent.isEmpty();

@@ -79,7 +79,8 @@ public final class KeptHistory implements RemovedHistory {
             new KeeperRequest.Below(
                 collection.collectionId(), docId, marker.heads(), List.of(commit)),
             null)
-        .handle((heights, failure) -> failure == null && !heights.isEmpty() && heights.get(0) > 0)
+        .handle(
+            (heights, failure) -> failure == null && !heights.isEmpty() && heights.getFirst() > 0)
         .thenComposeAsync(
             isOld -> {
               if (!isOld) {
@@ -98,7 +99,7 @@ public final class KeptHistory implements RemovedHistory {
    * commit must not wait for that update, which may include it. The next check covers a failure.
    */
   private void fetchDeparture(CollectionVersion collection, DocId docId) {
-    var unused = new MissedDepartures(returns, collection).fetch(List.of(docId));
+    var _ = new MissedDepartures(returns, collection).fetch(List.of(docId));
   }
 
   private void update(CollectionVersion collection, DocId docId, UnaryOperator<Eviction> change) {

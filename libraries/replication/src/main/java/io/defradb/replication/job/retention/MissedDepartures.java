@@ -31,9 +31,9 @@ public record MissedDepartures(DocumentReturns returns, CollectionVersion collec
   /** Asks a connected keeper. Without one, the check of the next connection fetches the commits. */
   CompletionStage<Void> fetch(List<DocId> docIds) {
     List<PeerAddresses> keepers = returns.keepers(collection);
-    return keepers.isEmpty() || !returns.host().isConnected(keepers.get(0).id())
+    return keepers.isEmpty() || !returns.host().isConnected(keepers.getFirst().id())
         ? CompletableFuture.completedFuture(null)
-        : fetch(docIds, keepers.get(0));
+        : fetch(docIds, keepers.getFirst());
   }
 
   /** Updates documents from a hub, by the flow that retention has recorded. */

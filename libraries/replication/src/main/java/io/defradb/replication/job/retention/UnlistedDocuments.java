@@ -36,7 +36,7 @@ record UnlistedDocuments(DocumentReturns returns, CollectionVersion collection, 
     List<PeerAddresses> keepers = returns.keepers(collection);
     return returns.database().read(this::mayBeNarrower)
             && !keepers.isEmpty()
-            && returns.listsOwn(keepers.get(0))
+            && returns.listsOwn(keepers.getFirst())
         ? bringBack(keepers, ChainHeads.COLLECTION, 0)
         : CompletableFuture.completedFuture(0L);
   }
@@ -51,7 +51,7 @@ record UnlistedDocuments(DocumentReturns returns, CollectionVersion collection, 
     }
     var request = new KeeperRequest.Listing(collection.collectionId(), filter, from, named);
     return returns
-        .listOwn(keepers.get(0), request)
+        .listOwn(keepers.getFirst(), request)
         .thenComposeAsync(
             page ->
                 returns

@@ -107,7 +107,7 @@ final class PeerSubscription {
    * Requests heads. The request follows the subscriptions on one stream, so no change is missed.
    */
   private void request(List<Use> due) {
-    var unused =
+    var _ =
         services
             .heads()
             .require(peer, due.stream().map(Use::docId).toList())
@@ -128,7 +128,7 @@ final class PeerSubscription {
           outdated.remove(use.docId());
         } else {
           missing
-              .computeIfAbsent(collection, any -> new ArrayList<>())
+              .computeIfAbsent(collection, _ -> new ArrayList<>())
               .add(DocumentHeads.of(use.docId(), unknown));
         }
       }
@@ -141,7 +141,7 @@ final class PeerSubscription {
         documents.stream()
             .collect(Collectors.partitioningBy(it -> wanted.contains(new DocId(it.docId()))));
     List<DocumentHeads> requested = Objects.requireNonNull(byWish.get(true));
-    var unused =
+    var _ =
         services
             .fetcher()
             .fetch(peer, collection, Objects.requireNonNull(byWish.get(false)))

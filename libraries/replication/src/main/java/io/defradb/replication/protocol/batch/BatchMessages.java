@@ -75,7 +75,7 @@ final class BatchMessages {
     if (group.roots().size() != 1) {
       throw new DefraException(ErrorCode.PEER_FAULT, "a block is not below its commit");
     }
-    Cid head = group.roots().get(0);
+    Cid head = group.roots().getFirst();
     Block commit = group.decoded().get(head);
     if (commit == null) {
       commit = BlockCodec.read(Objects.requireNonNull(group.blocks().get(head)).unsafeArray());

@@ -188,7 +188,7 @@ final class BatchQueue {
         CompletableFuture.completedFuture(batch.packet)
             .thenApplyAsync(BatchMessages::unpack, workers);
     CompletableFuture<CompletionStage<List<Receipt>>> merging =
-        unpacked.thenCombineAsync(previous, (bundles, any) -> merge(source.peer, bundles), workers);
+        unpacked.thenCombineAsync(previous, (bundles, _) -> merge(source.peer, bundles), workers);
     merging.whenComplete((started, failure) -> submitted.complete(null));
     merging
         .thenCompose(Function.identity())

@@ -65,6 +65,6 @@ public final class BatchServer implements ProtocolServer.OfStreams<PeerId, ByteS
     open.merge(peer, 1, Integer::sum);
     stream.read(new ReceivingStream(stream, queue, () -> ended.complete(null)));
     return ended.thenRun(
-        () -> open.computeIfPresent(peer, (any, count) -> count == 1 ? null : count - 1));
+        () -> open.computeIfPresent(peer, (_, count) -> count == 1 ? null : count - 1));
   }
 }

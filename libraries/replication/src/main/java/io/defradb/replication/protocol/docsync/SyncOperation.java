@@ -170,7 +170,7 @@ final class SyncOperation implements RequestReplyTopics.Listener {
               "Missing",
               absent.size(),
               "First",
-              absent.get(0)));
+              absent.getFirst()));
     } else {
       end.completeExceptionally(
           reason != null

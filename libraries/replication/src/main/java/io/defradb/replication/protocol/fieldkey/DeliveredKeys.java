@@ -44,7 +44,7 @@ record DeliveredKeys(KeyContext context, PeerId sender, Map<DocId, List<SentKey>
   static CompletableFuture<DeliveredKeys> request(KeyContext context, List<MergeRequest> requests) {
     var delivered =
         new DeliveredKeys(
-            context, PeerId.parse(requests.get(0).peerId()), new ConcurrentHashMap<>());
+            context, PeerId.parse(requests.getFirst().peerId()), new ConcurrentHashMap<>());
     return CompletableFuture.allOf(
             requests.stream()
                 .collect(Collectors.groupingBy(MergeRequest::collectionId))

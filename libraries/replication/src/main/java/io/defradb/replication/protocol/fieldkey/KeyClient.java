@@ -165,7 +165,7 @@ record KeyClient(KeyContext context) {
 
   private boolean store(PeerId peer, String collectionId, List<SentKey> keys) {
     Set<DocId> opened = ConflictRetry.OWN.run(() -> storeOnce(peer, collectionId, keys));
-    var unused = announce(context.peers(), collectionId, opened);
+    var _ = announce(context.peers(), collectionId, opened);
     return !opened.isEmpty();
   }
 
@@ -190,7 +190,7 @@ record KeyClient(KeyContext context) {
       List<PeerId> peers, String collectionId, Collection<DocId> docIds) {
     return CompletableFuture.allOf(
         peers.stream()
-            .filter(any -> !docIds.isEmpty())
+            .filter(_ -> !docIds.isEmpty())
             .map(peer -> announce(context.gate().access(peer), collectionId, docIds))
             .toArray(CompletableFuture<?>[]::new));
   }

@@ -113,9 +113,7 @@ final class KeySearch implements ConnectionListener {
             .toList();
     for (CollectionVersion collection : left) {
       FieldKeys.Missing from =
-          collection.collectionId().equals(last.collectionId)
-              ? last.keys.get(last.keys.size() - 1)
-              : null;
+          collection.collectionId().equals(last.collectionId) ? last.keys.getLast() : null;
       List<FieldKeys.Missing> keys =
           FieldKeys.of(transaction, collection).missingAfter(from, KeyMessages.ITEMS_MAX);
       if (!keys.isEmpty()) {

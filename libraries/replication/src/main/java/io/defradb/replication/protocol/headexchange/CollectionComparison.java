@@ -96,7 +96,7 @@ public final class CollectionComparison {
   }
 
   private void next() {
-    var unused =
+    var _ =
         heads
             .read(own -> comparison.next(own, protocol.fitted(peer, RangeComparison.RANGES_MAX)))
             .thenCompose(this::compare)

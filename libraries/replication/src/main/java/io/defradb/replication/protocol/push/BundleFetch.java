@@ -98,7 +98,7 @@ final class BundleFetch {
       Set<Cid> known = new HashSet<>();
       try (Transaction transaction = services.database().begin(true)) {
         CollectionVersion collection =
-            MergeQueue.collection(transaction.catalog(), heads.get(0).collectionId());
+            MergeQueue.collection(transaction.catalog(), heads.getFirst().collectionId());
         for (CommitBundle bundle : heads) {
           DocId docId = bundle.docId();
           if (docId != null && !transaction.merger().isStored(bundle.cid())) {

@@ -298,7 +298,7 @@ final class IncomingCommit {
         services
             .history
             .summary(version, docId, commit.cid(), commit.owner(), summaries > 1)
-            .exceptionallyCompose(none -> CompletableFuture.failedFuture(otherwise))
+            .exceptionallyCompose(_ -> CompletableFuture.failedFuture(otherwise))
             .thenCompose(summary -> new SummaryFetch(services, version, commit, summary).run())
             .thenRunAsync(() -> {}, services.fetching.workers()),
         merged -> check());

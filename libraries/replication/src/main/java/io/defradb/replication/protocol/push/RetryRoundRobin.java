@@ -30,7 +30,7 @@ final class RetryRoundRobin {
       next = merges.pending().list(reason, null, max);
     }
     if (!next.isEmpty()) {
-      last.put(reason, next.get(next.size() - 1));
+      last.put(reason, next.getLast());
     }
     return next;
   }

@@ -33,7 +33,7 @@ final class UnauthorizedCommits {
    */
   DefraException note(List<Refusal> refusals, String peerId) {
     count.add(refusals.size());
-    Refusal first = refusals.get(0);
+    Refusal first = refusals.getFirst();
     String signer = first.signer() == null ? "none" : first.signer();
     long before = admitLine(refusals.size() - 1);
     if (before >= 0) {

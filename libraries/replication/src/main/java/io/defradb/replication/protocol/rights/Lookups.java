@@ -50,7 +50,7 @@ final class Lookups {
     boolean isFirst;
     synchronized (queues) {
       isFirst = !queues.containsKey(peer);
-      queues.computeIfAbsent(peer, any -> new ArrayDeque<>()).add(waiting);
+      queues.computeIfAbsent(peer, _ -> new ArrayDeque<>()).add(waiting);
     }
     if (isFirst) {
       sendNext(peer);
@@ -74,7 +74,7 @@ final class Lookups {
       }
     }
     List<DocId> docIds = batch.stream().map(Waiting::docId).distinct().toList();
-    send(peer, batch.get(0).collectionId, docIds, new HashMap<>())
+    send(peer, batch.getFirst().collectionId, docIds, new HashMap<>())
         .whenComplete((stated, failure) -> {
           context.host().loop().execute(() -> sendNext(peer));
           for (Waiting waiting : batch) {
@@ -106,7 +106,7 @@ final class Lookups {
               if (!page.isMore() || entries.isEmpty()) {
                 return CompletableFuture.completedFuture(stated);
               }
-              int next = docIds.indexOf(entries.get(entries.size() - 1).docId()) + 1;
+              int next = docIds.indexOf(entries.getLast().docId()) + 1;
               return send(peer, collectionId, docIds.subList(next, docIds.size()), stated);
             },
             context.workers());

@@ -27,7 +27,7 @@ final class PeerSupport {
   }
 
   synchronized void connected(Connection connection) {
-    connections.computeIfAbsent(connection.remotePeer(), any -> new HashSet<>()).add(connection);
+    connections.computeIfAbsent(connection.remotePeer(), _ -> new HashSet<>()).add(connection);
   }
 
   /** Returns whether the peer has another connection. */
@@ -37,7 +37,7 @@ final class PeerSupport {
       disconnectedAt.put(peer, loop.nanoTime());
     }
     return connections.computeIfPresent(
-            peer, (any, open) -> open.remove(connection) && open.isEmpty() ? null : open)
+            peer, (_, open) -> open.remove(connection) && open.isEmpty() ? null : open)
         != null;
   }
 

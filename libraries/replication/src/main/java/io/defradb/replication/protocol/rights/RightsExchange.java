@@ -212,7 +212,7 @@ public final class RightsExchange implements RightsSource, AutoCloseable {
     public void identified(Connection connection, Set<String> protocols) {
       PeerId peer = connection.remotePeer();
       if (protocols.contains(PROTOCOL)) {
-        followers.computeIfAbsent(peer, any -> new Follower(context, receiver, peer));
+        followers.computeIfAbsent(peer, _ -> new Follower(context, receiver, peer));
         follow(peer);
       }
     }

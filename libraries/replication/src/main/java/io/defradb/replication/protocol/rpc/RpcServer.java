@@ -81,7 +81,7 @@ public final class RpcServer {
   private void leave(PeerId peer) {
     synchronized (sessions) {
       sessionCount--;
-      sessions.computeIfPresent(peer, (any, count) -> count == 1 ? null : count - 1);
+      sessions.computeIfPresent(peer, (_, count) -> count == 1 ? null : count - 1);
     }
   }
 

@@ -66,7 +66,7 @@ final class PartServer implements ProtocolServer.OfStreams<BlockSource, PartServ
                 source
                     .read(stream.remotePeer(), List.of(request.cid()), 1)
                     .thenCompose(
-                        blocks -> respond(stream, request, blocks.get(0).orElse(Bytes.EMPTY))),
+                        blocks -> respond(stream, request, blocks.getFirst().orElse(Bytes.EMPTY))),
             services.loop())
         .thenRun(stream::closeWrite);
   }

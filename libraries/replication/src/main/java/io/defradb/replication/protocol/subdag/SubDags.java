@@ -126,7 +126,7 @@ public final class SubDags {
       return CompletableFuture.completedFuture(null);
     }
     CompletableFuture<Void> identification =
-        identifications.computeIfAbsent(peer, any -> new CompletableFuture<>());
+        identifications.computeIfAbsent(peer, _ -> new CompletableFuture<>());
     if (support.containsKey(peer)) { // reported meanwhile
       end(peer);
     } else {
@@ -188,8 +188,7 @@ public final class SubDags {
     return downloads
         .computeIfAbsent(
             peer,
-            any ->
-                new PeerDownloads(host, peer, partials, reconnects, () -> downloads.remove(peer)))
+            _ -> new PeerDownloads(host, peer, partials, reconnects, () -> downloads.remove(peer)))
         .fetch(cid);
   }
 

@@ -89,7 +89,7 @@ public final class RequestReplyTopics implements AutoCloseable {
     synchronized (joined) {
       joined.computeIfAbsent(
           topic,
-          any ->
+          _ ->
               List.of(
                   pubSub.join(topic, Validator.ALL, message -> respond(message, handler)),
                   pubSub.join(responses(topic, self), Validator.ALL, this::received)));
@@ -101,7 +101,7 @@ public final class RequestReplyTopics implements AutoCloseable {
     synchronized (joined) {
       joined.computeIfAbsent(
           topic,
-          any -> List.of(pubSub.join(topic, Validator.ALL, message -> handle(message, handler))));
+          _ -> List.of(pubSub.join(topic, Validator.ALL, message -> handle(message, handler))));
     }
   }
 

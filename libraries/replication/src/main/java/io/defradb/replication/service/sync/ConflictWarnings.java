@@ -30,7 +30,7 @@ record ConflictWarnings(Database database) {
                   peerId,
                   Notice.CONFLICT.label(),
                   collection.name(),
-                  found.size() == 1 ? found.get(0).text() : "",
+                  found.size() == 1 ? found.getFirst().text() : "",
                   ("concurrent edits of %s have lost values (documents: %d%s). Receive them with onConflict,"
                           + " merge them with mergeConflicts, or call Sync.acknowledgeConflicts")
                       .formatted(
@@ -57,7 +57,7 @@ record ConflictWarnings(Database database) {
               .catalog()
               .shortId(transaction.catalog().requireByName(collection).collectionId());
       List<DocId> page = unseen.documents(id, PAGE);
-      page.forEach(docId -> unseen.remove(id, docId, any -> true));
+      page.forEach(docId -> unseen.remove(id, docId, _ -> true));
       transaction.commit();
       return page.size() == PAGE;
     }

@@ -162,7 +162,7 @@ final class GossipSession implements PeerLink.Session {
         state.problems.of(
             Notice.PUSH_FAILED,
             collection.name(),
-            unmerged.get(0).text(),
+            unmerged.getFirst().text(),
             "the peer acknowledges the commits, but does not merge them. It needs the same type"
                 + " with the same history"));
   }

@@ -109,7 +109,7 @@ final class KeyRevival {
     CommitReader commits = transaction.commits();
     for (LogEntry entry = commits.entry(head).orElse(null);
         entry != null && !entry.heads().isEmpty();
-        entry = commits.entry(entry.heads().get(0)).orElse(null)) {
+        entry = commits.entry(entry.heads().getFirst()).orElse(null)) {
       entry.fields().stream()
           .filter(name -> collection.indexOf(name) >= 0 && !values.containsKey(name))
           .forEach(name -> nulls.put(name, Value.NULL));

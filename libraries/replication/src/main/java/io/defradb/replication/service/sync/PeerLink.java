@@ -90,7 +90,7 @@ final class PeerLink {
     } catch (RuntimeException failure) {
       state.signal.await(() -> !isConnected(), DISCONNECT_TIME);
       boolean isConnected = isConnected();
-      Optional.ofNullable(role.id()).filter(any -> isConnected).ifPresent(onFailure);
+      Optional.ofNullable(role.id()).filter(_ -> isConnected).ifPresent(onFailure);
       if (role.isNamed() || isConnected) {
         SyncProblem problem =
             isConnected

@@ -138,13 +138,13 @@ public final class RunningSync implements Sync {
           ErrorCode.UNAVAILABLE,
           "this database does not remember evicting the document; fetch it by a filter",
           "DocID",
-          absent.get(0).text());
+          absent.getFirst().text());
     }
   }
 
   private <T> T await(CompletableFuture<T> fetched, Duration timeout) throws InterruptedException {
     try {
-      var unused = fetched.whenComplete((result, failure) -> changes.raise());
+      var _ = fetched.whenComplete((result, failure) -> changes.raise());
       if (!changes.await(fetched::isDone, timeout)) {
         throw new DefraException(
             ErrorCode.PEER_TIMEOUT, "not all documents have arrived in time; fetch them again");
@@ -170,7 +170,10 @@ public final class RunningSync implements Sync {
   public String digest(String collection) {
     requireOpen();
     try {
-      return changes.join(services.links().reports().digest(List.of(collection))).get(0).digest();
+      return changes
+          .join(services.links().reports().digest(List.of(collection)))
+          .getFirst()
+          .digest();
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new CancellationException("the thread was interrupted");

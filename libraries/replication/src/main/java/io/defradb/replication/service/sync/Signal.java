@@ -58,7 +58,7 @@ public final class Signal {
   /** Returns the result of an operation that has a timeout of its own, or throws its failure. */
   <T> T join(CompletionStage<T> operation) throws InterruptedException {
     CompletableFuture<T> result = operation.toCompletableFuture();
-    var unused = result.whenComplete((value, failure) -> raise());
+    var _ = result.whenComplete((value, failure) -> raise());
     await(result::isDone, NO_TIMEOUT);
     try {
       return result.join();
