@@ -222,7 +222,7 @@ class FeedOverHttpTest {
     HttpResponse<String> large =
         send(
             request("/ingest")
-                .POST(BodyPublishers.ofByteArray(new byte[16 * 1024 * 1024 + 1]))
+                .POST(BodyPublishers.ofString(" ".repeat(16 * 1024 * 1024 + 1)))
                 .build());
     assertThat(large.statusCode()).isEqualTo(413);
     assertThat(json(large.body()).get("code").asText()).isEqualTo("TOO_LARGE");
