@@ -3,6 +3,7 @@ package io.defradb.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.defradb.testing.JavaCommand;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -31,7 +32,7 @@ class TerminalTest {
   }
 
   private String onTerminal(String redirection) throws IOException, InterruptedException {
-    Path java = Path.of(System.getProperty("java.home"), "bin", "java");
+    String java = String.join(" ", JavaCommand.of());
     String command = java + " io.defradb.cli.Main --rootdir keys keyring generate " + redirection;
     var builder = new ProcessBuilder(SCRIPT.toString(), "-qec", command, "/dev/null");
     builder.directory(folder.toFile()).redirectErrorStream(true);

@@ -56,6 +56,7 @@ public final class DocumentTable {
    * @param events the source connector's topic of one collection
    * @param store name of the state store, keyed by DocID
    */
+  @SuppressWarnings("removal") // the only abstract method of StreamPartitioner is deprecated
   public static KTable<String, JsonNode> of(StreamsBuilder builder, String events, String store) {
     Serde<JsonNode> json = JsonSerde.create();
     StoredValues.addStore(builder, TableProcessor.NAME);
