@@ -95,7 +95,8 @@ class FlowsTest {
               new SimulatedRetention(process, replica, clock, new Random(1)).served,
               clock,
               random);
-      host.removeHandler(ExchangeProtocol.ID); // it would hide a loss
+      host.removeHandler(ExchangeProtocol.ID); // comparisons would hide a loss
+      host.removeHandler(ExchangeProtocol.CHECK_ID);
       services.listen();
       flows = new Flows(services.links(), () -> {});
     }
