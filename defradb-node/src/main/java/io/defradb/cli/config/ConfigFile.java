@@ -53,9 +53,22 @@ final class ConfigFile {
 
   private ConfigFile() {}
 
-  /** Reads the file; empty if it does not exist. */
+  /**
+   * The content of a file.
+   *
+   * @param contradictedKeys keys with several different values, except by merging a mapping
+   * @param emptyKeys keys that the file names without giving them a value
+   */
+  record Content(Map<String, Object> values, Set<String> contradictedKeys, Set<String> emptyKeys) {}
+
+  /** Reads the values of the file; empty if it does not exist. */
   static Map<String, Object> read(Path file) {
-    return readText(content(file));
+    return readContent(file).values();
+  }
+
+  /** Reads the file; empty if it does not exist. */
+  static Content readContent(Path file) {
+    return contentOf(content(file));
   }
 
   private static String content(Path file) {
@@ -66,36 +79,6 @@ final class ConfigFile {
     } catch (IOException e) {
       throw new CommandException("open " + file + ": " + FileReason.of(e), e);
     }
-  }
-
-  /** Returns the keys that a file gives several different values, except by merging a mapping. */
-  static Set<String> contradictedKeys(Path file) {
-    String text = content(file);
-    Map<String, Object> last = readText(text);
-    Set<String> keys = new HashSet<>();
-    if (!text.contains("<<") && parse(text) instanceof MappingNode map) {
-      flatten(
-          "",
-          map,
-          (key, value) -> {
-            if (value != null && !value.equals(last.get(key))) {
-              keys.add(key);
-            }
-          });
-    }
-    return keys;
-  }
-
-  /** Returns the keys that a file names without giving them a value. */
-  static Set<String> emptyKeys(Path file) {
-    String text = content(file);
-    Map<String, Object> values = readText(text);
-    Set<String> keys = new HashSet<>();
-    if (parse(text) instanceof MappingNode map) {
-      flatten("", map, (key, _) -> keys.add(key));
-    }
-    keys.removeIf(key -> !values.getOrDefault(key, "").equals(""));
-    return keys;
   }
 
   /** Compares the keyring's secret with its text in a file. */
@@ -115,16 +98,28 @@ final class ConfigFile {
             : written.startsWith("\"") ? DotEnv.Alteration.ESCAPE : DotEnv.Alteration.YAML);
   }
 
-  /** Reads the content of a file. */
+  /** Reads the values in the text of a file. */
   static Map<String, Object> readText(String text) {
+    return contentOf(text).values();
+  }
+
+  private static Content contentOf(String text) {
     Map<String, Object> values = new TreeMap<>();
+    Set<String> contradicted = new HashSet<>();
+    Set<String> empty = new HashSet<>();
     try {
       Node root = parse(text);
       if (root instanceof MappingNode map) {
         flatten(
             "",
             map,
-            (key, value) -> values.compute(key, (_, former) -> value == null ? former : value));
+            (key, value) -> {
+              Object former = value == null ? null : values.put(key, value);
+              if (former != null && !former.equals(value) && !text.contains("<<")) {
+                contradicted.add(key);
+              }
+              empty.add(key);
+            });
       } else if (root != null && !root.getTag().equals(Tag.NULL)) {
         throw new CommandException("While parsing config: yaml: the file holds no settings");
       }
@@ -135,7 +130,8 @@ final class ConfigFile {
     } catch (YAMLException e) {
       throw new CommandException("While parsing config: yaml: " + e.getMessage(), e);
     }
-    return values;
+    empty.removeIf(key -> !values.getOrDefault(key, "").equals(""));
+    return new Content(values, contradicted, empty);
   }
 
   /**

@@ -151,7 +151,7 @@ public final class Settings {
   private final Map<String, DotEnv.Entry> supplied = new HashMap<>();
 
   private String secretText = "";
-  private @Nullable Map<String, Object> file;
+  private ConfigFile.@Nullable Content file;
   private @Nullable LastingProtections protections;
 
   private Settings(Call call, Map<String, String> environment, Path root) {
@@ -479,7 +479,7 @@ public final class Settings {
         new HashSet<>(Set.of(ADMIN_KEY, BACKUP_PASSPHRASE, Setting.KEYRING_SECRET.variable()));
     SecuritySettings.ALL.forEach(setting -> important.add(setting.variable()));
     DotEnv.mistakes(secretText, important).forEach(it -> mistakes.add(secretFile + " " + it));
-    Set<String> repeated = ConfigFile.contradictedKeys(configFile());
+    Set<String> repeated = file().contradictedKeys();
     SecuritySettings.ALL.stream()
         .map(Setting::key)
         .filter(repeated::contains)
@@ -492,7 +492,7 @@ public final class Settings {
 
   /** Describes the protections that are off because they are named without a value. */
   private List<String> emptyProtections() {
-    Set<String> emptyKeys = ConfigFile.emptyKeys(configFile());
+    Set<String> emptyKeys = file().emptyKeys();
     List<String> mistakes = new ArrayList<>();
     for (Setting setting : SecuritySettings.NEED_A_VALUE) {
       if (!text(setting).isEmpty() && !inForce(setting).equals(setting.initial())) {
@@ -593,12 +593,14 @@ public final class Settings {
   }
 
   private Map<String, Object> fileValues() {
-    Map<String, Object> values = file;
-    if (values == null) {
-      values = ConfigFile.read(configFile());
-      file = values;
+    return file().values();
+  }
+
+  private ConfigFile.Content file() {
+    if (file == null) {
+      file = ConfigFile.readContent(configFile());
     }
-    return values;
+    return file;
   }
 
   private @Nullable Object fromFile(Setting setting) {
