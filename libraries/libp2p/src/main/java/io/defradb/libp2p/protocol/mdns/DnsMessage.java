@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a multicast DNS message (RFC 6762) says about the service of libp2p peers. Netty encodes and
+ * The parts of a multicast DNS message (RFC 6762) that concern libp2p peers. Netty both encodes and
  * decodes the records. Its codec for whole messages is not used, because it needs a channel, and
  * cannot receive both queries and responses.
  *
